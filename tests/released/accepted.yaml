@@ -38,7 +38,14 @@
 - check: errors
   changelog: "`close_inspection` refuses a final report that names one"
   differences:
-    - POST /v1/inspections/{id}/closure can answer 422 names_inspected_member
+  - POST /v1/inspections/{id}/closure can answer 422 names_inspected_member
+
+- check: answers
+  changelog: "`list_notices` omits alerts"
+  differences:
+  - "/v1/notices body.items: * (secretary)"
+  - "/v1/notices body.next_cursor: * (secretary)"
+  - "/v1/notices body: fewer items"
 
 - check: errors
   changelog: "with `account_not_an_address`"

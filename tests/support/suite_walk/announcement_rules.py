@@ -25,9 +25,11 @@ async def follow_announcements(world: World, _step: Step) -> None:
         known = Counter((text.kind, text.link) for text in world.model.announcements)
         for kind, link in (await _published(world) - known).elements():
             named = world.model.inspected.get(link.rpartition("/")[2])
-            world.model.announcements.append(
-                Announcement(kind, link, world.settled_version, world.register_version, named)
-            )
+            text = Announcement(kind, link, world.settled_version, world.register_version, named)
+            if kind == INSPECTION:
+                earlier = (other for other in world.model.announcements if other.link == link)
+                text.opening = next(earlier, None)
+            world.model.announcements.append(text)
             world.reached[f"announced: {kind}"] += 1
     world.settled_version = world.register_version
 
@@ -82,15 +84,20 @@ def _owed_to(world: World, member_id: str, changes: list[Row]) -> tuple[Counter,
     at_least = Counter()
     at_most = Counter()
     for text in world.model.announcements:
-        if text.named is None:
-            versions = range(text.first_version, text.last_version + 1)
-            is_addressee = [member_id in members_at(version, changes) for version in versions]
-        else:
-            is_addressee = [member_id in text.named]
-
+        is_addressee = _is_addressee(text, member_id, changes)
         at_least[text.kind, text.link] += all(is_addressee)
         at_most[text.kind, text.link] += any(is_addressee)
     return at_least, at_most
+
+
+def _is_addressee(text: Announcement, member_id: str, changes: list[Row]) -> list[bool]:
+    """Return whether a company is an addressee, for each state of the register in which the text may have been issued."""
+    versions = range(text.first_version, text.last_version + 1)
+    is_member = [member_id in members_at(version, changes) for version in versions]
+    if text.opening:
+        was_asked = _is_addressee(text.opening, member_id, changes)
+        return [asked and member for asked in was_asked for member in is_member]
+    return is_member if text.named is None else [member_id in text.named]
 
 
 FOLLOWERS = (follow_announcements,)

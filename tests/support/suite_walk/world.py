@@ -71,7 +71,8 @@ class Expulsion:
 class Announcement:
     """A text for the members, which was issued at some register version from ``first_version`` to ``last_version``.
 
-    ``named`` is its audience, if that is not all members.
+    ``named`` is its audience, if that is not all members. The closure of an inspection goes to the addressees of its
+    ``opening`` that are still members.
     """
 
     kind: str
@@ -79,6 +80,7 @@ class Announcement:
     first_version: int
     last_version: int
     named: list[str] | None = None
+    opening: "Announcement | None" = None
 
 
 @dataclass
