@@ -93,6 +93,11 @@ def encrypt_answer(text: str, report: Report, key: X25519PrivateKey) -> str:
     ).decode()
 
 
+def thread_label(report: Report) -> str:
+    """Return the short label that a report shares with its additions."""
+    return str(report["thread"])[:8].upper()
+
+
 def check_receipt(receipt: Mapping[str, str], *receipt_keys: str) -> None:
     """Verify that the association signed ``receipt`` with one of ``receipt_keys``, or raise ``InvalidSignature``."""
     signed = f"gongyue oversight {receipt['sha256']} {receipt['hour']}"
@@ -107,7 +112,7 @@ def check_receipt(receipt: Mapping[str, str], *receipt_keys: str) -> None:
 def _decrypt_all(file: Path, key: X25519PrivateKey) -> Iterator[str]:
     """Decrypt all reports in ``file`` and yield the lines to print. Attachments are saved in the same directory."""
     for report in _reports(file).values():
-        yield f"\n{report['id']}, {report['hour']}"
+        yield f"\n{report['id']}, {report['hour']}, thread {thread_label(report)}"
         try:
             text, attachments = decrypt_report(report, key)
         except InvalidTag:
@@ -146,7 +151,7 @@ def _run(command: Sequence[str], key_file: Path) -> Iterator[str]:
             if report is None:
                 raise ValueError("the file has no report with this id")
             sealed = encrypt_answer(_read_text(Path(answer_file)), report, read_key(key_file))
-            yield json.dumps({"sealed": sealed})
+            yield json.dumps({"report_id": report_id, "sealed": sealed})
         case "receipt", receipt_file, *keys if keys:
             check_receipt(json.loads(Path(receipt_file).read_bytes()), *keys)
             yield "The receipt is genuine."

@@ -16,6 +16,7 @@ from services.notifications.delivery.usecases.member_webhooks import create_memb
 from services.notifications.endpoints import store as endpoints
 from services.notifications.endpoints.store import machine_now
 from services.notifications.mail.store.mandates import record_machine_mandates
+from services.notifications.mail.store.member_addresses import is_address_of_a_member
 from services.notifications.mail.usecases.emails import email_replaced_contacts, queue_email
 from services.notifications.mail.usecases.mandate_emails import (
     email_mandate_changes,
@@ -66,6 +67,7 @@ from shared.contracts.cases import (
     MatterExplained,
     MatterStepNamed,
     MatterUpdated,
+    ReporterAddressed,
     ResultPublished,
 )
 from shared.contracts.catalog import CATALOG
@@ -144,6 +146,8 @@ async def notify_of_event(
 
     if not sends_mail or not await _is_recent_event(tx):
         return
+    if await _is_receipt_for_a_members_mailbox(tx, event):
+        return
 
     announcement = await _announcement_of(tx, event, custom_wording)
     if address is None:
@@ -151,6 +155,13 @@ async def notify_of_event(
     else:
         texts = list(zip(announcement.title, announcement.body, strict=True))
         await queue_email(tx, tx.event_id, address, texts, announcement.link)
+
+
+async def _is_receipt_for_a_members_mailbox(tx: Transaction, event: Event) -> bool:
+    """Check whether the receipt for a private complaint would reach a mailbox that the author's colleagues may read."""
+    if not (isinstance(event, ReporterAddressed) and event.occasion == "receipt"):
+        return False
+    return await is_address_of_a_member(tx, event.email)
 
 
 async def _render_data_of(tx: Transaction, event: Event) -> NoticeRenderData:

@@ -103,6 +103,16 @@
   - the frozen schema of the event membership.member.legal_representative_acted.v1 was edited
   - the frozen schema of the event membership.member.record_changed.v1 was edited
 
+- check: events
+  changelog: "has `occasion`"
+  differences:
+  - the frozen schema of the event cases.matter.reporter_addressed.v1 was edited
+
+- check: errors
+  changelog: "with `answer_for_another_report`"
+  differences:
+  - POST /v1/oversight-reports/{id}/answer can answer 422 answer_for_another_report
+
 - check: errors
   changelog: "with `succession_under_way`"
   differences:

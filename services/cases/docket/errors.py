@@ -1,5 +1,7 @@
 """API errors about actions on matters and about documents."""
 
+from typing import ClassVar
+
 from shared.kernel.errors import Conflict, Forbidden, Invalid
 from shared.kernel.lifecycle import NotAllowedNow
 from shared.kernel.text import Text
@@ -295,12 +297,24 @@ class NamesSecretUnit(Invalid):
     Describe the unit in another way, for example as "the respondent" or "a competitor" (Art. 22). Other spellings and
     short forms of the name also count. ``errors`` shows where they occur in the request body. Never remove a name
     from a member's own letter; record the letter with ``is_verbatim`` instead.
+
+    A complainant's account counts as a name. With the ``reason`` ``contact_detail`` or ``complainant_file``, the
+    request has a contact detail or a file from the complaint. If the readers may have it, repeat the request with the
+    values of ``unconfirmed`` in ``confirmed_disclosures``.
     """
 
     zh = "文中出现了 ``names``。不得向读者透露投诉人、承继单位，或未被认定违反公约的被调查单位。"
-    title = Text(
-        "文中出现应保密的单位名称", "The text names an organization that must remain confidential"
-    )
+    title = Text("含有应保密的名称或信息", "This reveals somebody who must remain confidential")
+    reasons: ClassVar = {
+        "contact_detail": Text(
+            "``unconfirmed`` 出自投诉材料，可能暴露投诉人。请删去；与投诉人无关的，请确认。",
+            "``unconfirmed`` comes from a complaint, and may reveal the complainant. Remove it, or confirm that it does not.",
+        ),
+        "complainant_file": Text(
+            "这是投诉人提交的原文件，其属性中可能有作者姓名、单位或拍摄地点。请移除，或检查后确认。",
+            "This is a complainant's own file. Its properties may name its author or place. Remove it, or check it and confirm.",
+        ),
+    }
 
 
 class DocumentNotYours(Invalid):

@@ -13,7 +13,7 @@ from fastapi import APIRouter, Depends, Path, Query
 from services.cases.docket.api import CurrentContext
 from services.cases.encryption import Sealer
 from services.cases.oversight import usecases
-from services.cases.oversight.errors import NoAuthorityKey, NotPadded
+from services.cases.oversight.errors import AnswerForAnotherReport, NoAuthorityKey, NotPadded
 from services.cases.oversight.schemas import (
     AnswerOut,
     AnswerOversightReport,
@@ -136,16 +136,18 @@ async def list_oversight_reports(
     status_code=204,
     summary="Answer a complaint about the association",
 )
-@declares(NotPadded)
+@declares(AnswerForAnotherReport, NotPadded)
 async def answer_oversight_report(
     id: Annotated[str, Path(pattern=id_pattern("ovs"), examples=[f"ovs_{'0' * 32}"])],
     body: AnswerOversightReport,
     ctx: CurrentContext,
 ) -> None:
     """Stores the supervising authority's encrypted answer to an oversight report. Create the request body with
-    `gongyue oversight answer`. The reporter reads the answer with their code.
+    `gongyue oversight answer`. The reporter reads the answer with their code. A report can be answered more than once.
     """
-    await usecases.answer_oversight_report(ctx.tx, id, base64.b64decode(body.sealed))
+    await usecases.answer_oversight_report(
+        ctx.tx, id, base64.b64decode(body.sealed), written_for=body.report_id
+    )
 
 
 def _sealer_for_reports(ctx: CurrentContext) -> Sealer:

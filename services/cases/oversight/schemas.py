@@ -16,6 +16,7 @@ from shared.http.bodies.reading import LARGE_BODY_BYTES
 from shared.http.responses.views import View, request_example
 from shared.http.strict import PROSE_LENGTH, Body, ProseToSeal, SingleLine
 from shared.kernel.credit_code import normalize_code
+from shared.kernel.ids import id_pattern
 
 Base64 = Annotated[
     str,
@@ -128,6 +129,13 @@ class AnswerOversightReport(Body):
     )
 
     sealed: Base64
+    report_id: Annotated[
+        str | None,
+        Field(
+            pattern=id_pattern("ovs"),
+            description="The report for which the answer was encrypted. The answer is refused under any other report.",
+        ),
+    ] = None
 
 
 class OversightKeysOut(View):
@@ -177,7 +185,10 @@ class OversightReportOut(View):
     id: str
     hour: datetime
     thread: Annotated[
-        str, Field(description="The thread id, which is shared by all messages of one reporter.")
+        str,
+        Field(
+            description="The thread id, which is shared by all messages of one reporter. The tools show its first eight characters."
+        ),
     ]
     reply_key: str
     sealed: str

@@ -8,7 +8,7 @@ from typing import Any
 
 from services.cases.encryption import SealedReport, Sealer, is_padded, new_code, thread_of
 from services.cases.oversight import store
-from services.cases.oversight.errors import NotPadded
+from services.cases.oversight.errors import AnswerForAnotherReport, NotPadded
 from shared.db.transaction import Transaction
 from shared.kernel.errors import NotFound
 
@@ -44,15 +44,25 @@ async def file_oversight_report(
     return issued_code, receipt, is_repeated
 
 
-async def answer_oversight_report(tx: Transaction, report_id: str, sealed: bytes) -> None:
-    """Store the supervising authority's encrypted answer to an oversight report. Raises ``NotFound`` or
-    ``NotPadded``.
+async def answer_oversight_report(
+    tx: Transaction, report_id: str, sealed: bytes, written_for: str | None
+) -> None:
+    """Store the supervising authority's encrypted answer to an oversight report.
+
+    ``written_for`` is the report id that came with the ciphertext, if any. Raises ``NotFound``, ``NotPadded`` or
+    ``AnswerForAnotherReport``.
     """
     report = await store.find_report(tx, report_id)
     if report is None:
         raise NotFound
+    if written_for not in (None, report_id):
+        raise AnswerForAnotherReport(pointers=["/report_id"])
+
     answer = SealedReport(sealed, report.thread, report.reply_key)
     await _store_padded(tx, answer, authority_key=None, answers=report_id)
+    # A ciphertext is stored only once, so nothing was added if another report has it.
+    if not await store.is_stored_as_answer(tx, answer, report_id):
+        raise AnswerForAnotherReport(pointers=["/sealed"])
 
 
 async def read_answers(

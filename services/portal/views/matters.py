@@ -12,15 +12,16 @@ from services.portal.client.cases.matters import Deadline, Matter, MatterEntry
 from services.portal.client.cases.violation_cases import CaseFilter, Statement
 from services.portal.client.lookups import Term
 from services.portal.views.cases.opening import files_field
+from services.portal.views.disclosures import DisclosureForm
 from services.portal.web.citations import Citation
 from services.portal.web.fields import TextAreaField
-from services.portal.web.forms import ActionTexts, Form
+from services.portal.web.forms import ActionTexts
 from services.portal.web.i18n import localized
 from services.portal.web.page import CurrentPage, Page
 from services.portal.web.params import OptionalBool
 
 
-class StatementForm(Form):
+class StatementForm(DisclosureForm):
     """A form for a text and its attached files.
 
     The text has no label: a subclass replaces ``text``, or the view calls ``label_text``.
@@ -31,7 +32,7 @@ class StatementForm(Form):
 
     @property
     def statement(self) -> Statement:
-        return Statement(text=self.text.value, documents=self.documents.attachments)
+        return self.statement_of(self.text.value, self.documents.attachments)
 
     def label_text(self, step: "StatementStep") -> None:
         self.text.label.text = step.label

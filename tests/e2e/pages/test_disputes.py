@@ -248,6 +248,7 @@ async def complain_as_a_customer_and_answer_a_question(
 async def open_a_case_from(they: CoveringVisitor, office: Scenario, complaint: str):
     await switch(they, "case_officer", complaint)
     allegation = {
+        "allegations-0-facts": "未经提示即自动续费。",
         "allegations-0-provision": "Article 8",
         "allegations-0-to_on": await days_ahead(they, 0),
     }

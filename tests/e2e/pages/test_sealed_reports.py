@@ -3,6 +3,7 @@
 import asyncio
 import base64
 import json
+import re
 from collections.abc import AsyncIterator
 from pathlib import Path
 from typing import Any
@@ -25,6 +26,7 @@ def a_report(sealer: Sealer, code: str, **content: Any) -> dict[str, Any]:
     return {
         "id": f"ovs_{report.thread[:32]}",
         "hour": "2026-10-01T02:00:00Z",
+        "thread": report.thread,
         "reply_key": report.reply_key.hex(),
         "sealed": base64.b64encode(report.sealed).decode(),
         "is_answered": False,
@@ -110,5 +112,24 @@ async def test_the_reporters_code_opens_a_long_reply(page, key, sealer):
 
     sealed = report.get_by_label("Paste this")
     await expect(sealed).not_to_be_empty()
-    answer = base64.b64decode(await sealed.input_value())
+    _id, ciphertext = (await sealed.input_value()).split()
+    answer = base64.b64decode(ciphertext)
     assert sealer.open_answer(answer, code) == "已受理。" * 2000
+
+
+async def test_a_reply_starts_with_the_id_of_its_report(page, key, sealer):
+    listed = a_report(sealer, new_code(), text="未回避。")
+    report = await open_reports(page, key, listed)
+
+    await report.get_by_label("答复 Reply").fill("已受理。")
+    await report.get_by_role("button").click()
+
+    await expect(report.get_by_label("Paste this")).to_have_value(re.compile(f"^{listed['id']} "))
+
+
+async def test_a_report_shows_the_label_of_its_thread(page, key, sealer):
+    listed = a_report(sealer, new_code(), text="未回避。")
+
+    report = await open_reports(page, key, listed)
+
+    await expect(report).to_contain_text(f"Thread {listed['thread'][:8].upper()}")

@@ -13,7 +13,7 @@ from typer.testing import CliRunner
 
 import deploy.oversight
 from deploy.cli import app
-from services.cases.encryption import Sealer, new_code
+from services.cases.encryption import Sealer, new_code, thread_of
 
 HOUR = datetime(2026, 12, 17, 8, tzinfo=UTC)
 HOSTILE = {"name": "../../etc/纪要.txt", "content": base64.b64encode(b"minutes").decode()}
@@ -48,7 +48,7 @@ def save_reports(folder: Path, sealer: Sealer, code: str, *contents: dict[str, A
         report = sealer.seal(content, code)
         sealed = base64.b64encode(report.sealed).decode()
         items.append({"id": f"ovs_{number}", "hour": "2026-12-17T08:00:00Z", "sealed": sealed})
-        items[-1]["reply_key"] = report.reply_key.hex()
+        items[-1] |= {"reply_key": report.reply_key.hex(), "thread": report.thread}
     (folder / "reports.json").write_text(json.dumps({"items": items}))
 
 
@@ -65,6 +65,22 @@ def test_the_authority_opens_and_answers_reports(folder: Path) -> None:
     (folder / "answer.txt").write_text("已受理", "utf-8")
     body = gongyue("answer", "reports.json", "ovs_0", "answer.txt", "--key", "authority.pem")
     assert sealer.open_answer(base64.b64decode(json.loads(body)["sealed"]), code) == "已受理"
+
+
+def test_an_answer_has_the_id_of_its_report(folder: Path) -> None:
+    save_reports(folder, set_up_sealer(folder), new_code(), {"text": "one"}, {"text": "two"})
+    (folder / "answer.txt").write_text("已受理", "utf-8")
+
+    body = gongyue("answer", "reports.json", "ovs_1", "answer.txt")
+
+    assert json.loads(body)["report_id"] == "ovs_1"
+
+
+def test_a_report_and_its_addition_show_the_same_label(folder: Path) -> None:
+    code = new_code()
+    save_reports(folder, set_up_sealer(folder), code, {"text": "one"}, {"text": "two"})
+
+    assert gongyue("open", "reports.json").count(f"thread {thread_of(code)[:8].upper()}") == 2
 
 
 def test_answer_file_may_be_utf16_or_utf8_with_bom_but_not_gbk(folder: Path) -> None:

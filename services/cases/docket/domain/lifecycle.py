@@ -21,7 +21,7 @@ class Capacity(StrEnum):
     MEDIATOR = "mediator"
     MEDIATOR_POOL = "mediator_pool"  # all mediators, until one is assigned
     REPORTER = "reporter"
-    # Receives questions and the answer like a reporter, but cannot object or withdraw.
+    # Receives questions and the answer like a reporter, but cannot object.
     INFORMANT = "informant"
     REPORTED = "reported"  # the reported unit; it cannot see the report
     SCREENER = "screener"

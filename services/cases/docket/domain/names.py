@@ -22,7 +22,7 @@ _LEGAL_FORM = re.compile(
 _ORGANIZATION = re.compile(r"(?:公司|集团|企业|中心|银行|大学|[协学商]会|[院所厂店社网])$")
 _IN_BRACKETS = re.compile(r"[(\[【〔〖].*?[)\]】〕〗]")
 
-_DIVISION = "(?:省|市|(?:壮族|回族|维吾尔)?自治区)"
+_DIVISION = "(?:省|市(?![场民])|(?:壮族|回族|维吾尔)?自治区)"
 _UNLISTED_PLACE = (
     r"\w{2,3}?(?<![超都社园景小])[省市县区](?![场民块域])"  # not 超市, 社区, 市场 or 区块
 )

@@ -141,6 +141,13 @@ def speaks_for_reporter(matter: Matter, act: RequestedAction[ActionInput]) -> No
         raise errors.WrongCapacity
 
 
+def is_no_self_report(matter: Matter, _act: RequestedAction[ActionInput]) -> None:
+    """Raise ``WrongCapacity`` if a member has reported itself. It cannot take that back."""
+    for participant in matter.participants:
+        if participant.is_unit and participant.capacity is Capacity.INFORMANT:
+            raise errors.WrongCapacity
+
+
 def once_per_unit(matter: Matter, act: RequestedAction[ActionInput]) -> None:
     """Raise ``DoneBefore`` if the unit has already taken this action in the matter."""
     if any(
@@ -381,6 +388,7 @@ RULES: Mapping[tuple[Procedure, Action], tuple[Precondition, ...]] = {
     (DISPUTE, Action.EXTENSION): (extension_is_valid,),
     (REPORT, Action.QUESTION): (has_reporter,),
     (REPORT, Action.RESPONSE): (speaks_for_reporter,),
+    (REPORT, Action.WITHDRAWAL): (is_no_self_report,),
     (REPORT, Action.OBJECTION): (once_per_unit, in_time(OBJECTION_TERM)),
     (VIOLATION_CASE, Action.ASSIGNMENT): (capacity_fits_status, assignee_is_independent),
     (VIOLATION_CASE, Action.RESPONSE): (allegations_are_served,),

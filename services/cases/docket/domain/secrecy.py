@@ -3,6 +3,10 @@
 The confidential names are those of reporters, and of the respondent in a case where no breach was found. Variant
 spellings and short forms also match (``names.py``). An officer whose text is rejected for a name must rephrase it.
 
+A phone number, e-mail address or identity number from a report may be anybody's, such as the respondent's hotline, and
+a reporter's file may be needed as evidence. An officer can confirm these. No confirmation is stored, because it would
+itself point to the reporter.
+
 A member's letter must not be rephrased, because the member would see which name is missing. The officer confirms instead
 that the text is the member's own (``MemberLetter.is_verbatim``).
 """
@@ -10,6 +14,7 @@ that the text is the member's own (``MemberLetter.is_verbatim``).
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
+from services.cases.docket.domain.contact_details import contact_details_in, is_among
 from services.cases.docket.domain.lifecycle import Action, Capacity
 from services.cases.docket.domain.matter import Matter
 from services.cases.docket.domain.names import folded, name_variants, short_names
@@ -70,6 +75,31 @@ def check_names(content: Any, secret: Collection[str], known: Collection[str] = 
 
     if revealed:
         raise NamesSecretUnit(names=sorted(revealed), pointers=pointers)
+
+
+def check_contact_details(
+    content: Any, secret: Collection[str], confirmed: Collection[str] | None
+) -> None:
+    """Raise ``NamesSecretUnit`` if ``content`` has one of the ``secret`` contact details that is not ``confirmed``.
+
+    ``confirmed`` is None if the request has no way to confirm a detail. It is then refused like a name.
+    """
+    allowed = {*(confirmed or ()), *contact_details_in("\n".join(confirmed or ()))}
+
+    revealed = set[str]()
+    pointers = []
+    for pointer, text in _texts(content):
+        found = {detail for detail in contact_details_in(text) if is_among(detail, secret)}
+        if found - allowed:
+            revealed |= found - allowed
+            pointers.append(pointer)
+
+    if revealed and confirmed is None:
+        raise NamesSecretUnit(names=sorted(revealed), pointers=pointers)
+    if revealed:
+        raise NamesSecretUnit(
+            names=[], reason="contact_detail", unconfirmed=sorted(revealed), pointers=pointers
+        )
 
 
 def _texts(content: Any, pointer: str = "") -> Iterator[tuple[str, str]]:

@@ -37,7 +37,7 @@ from services.cases.docket.usecases.documents import check_exhibits
 from services.cases.docket.usecases.expulsions import sync_cancellation
 from services.cases.docket.usecases.postings import track_posting
 from services.cases.docket.usecases.publishing import publish_entry
-from services.cases.docket.usecases.secrecy import check_secrecy
+from services.cases.docket.usecases.secrecy import check_files_passed_on, check_secrecy
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, Subject
 from shared.kernel.chain import EMPTY_HEAD
@@ -59,7 +59,8 @@ class EntryContent(Generic[S_co]):
 
     ``more`` holds extra details that are shown to readers but not used by any business rule.
     ``document_number`` is the office's own number for the document that the entry issues. ``letter`` is set if an
-    officer records the entry for a member.
+    officer records the entry for a member. ``confirmed_disclosures`` are the contact details and the ids of the files
+    from a report that the officer passes on knowingly, or None if the request has no such field. They are never stored.
     """
 
     text: str | None = None
@@ -68,6 +69,7 @@ class EntryContent(Generic[S_co]):
     more: Mapping[str, Any] = field(default_factory=dict)
     document_number: str | None = None
     letter: MemberLetter | None = None
+    confirmed_disclosures: Sequence[str] | None = None
 
     def as_request_body(self) -> dict[str, Any]:
         """Return the entry's payload, text and document titles, structured like the request body."""
@@ -212,8 +214,7 @@ async def record_action(
     readers = access.visible_to
     author = _author_of(matter, action, actor, access, content.letter)
     if content.letter or is_officer_text_for_others(author.capacity, readers):
-        # Reject a text that names a confidential party, such as the reporter.
-        await check_secrecy(tx, matter, action, readers, content.written_by_officer())
+        await check_disclosures(tx, matter, action, readers, content)
 
     checksums = await check_exhibits(tx, matter, content.exhibits, actor)
     rulebook = await rulebook_of(tx, matter)
@@ -257,6 +258,24 @@ async def record_action(
         is_about_commitment=is_about_commitment,
     )
     return updated
+
+
+async def check_disclosures(
+    tx: Transaction,
+    matter: Matter,
+    action: Action,
+    readers: frozenset[Capacity],
+    content: EntryContent[ActionInput],
+) -> None:
+    """Raise ``NamesSecretUnit`` if an officer's text or file reveals a confidential party, such as the reporter."""
+    # The text of a member's letter is confirmed as a whole, so that nobody is invited to remove a part.
+    confirmed_details = None if content.letter else content.confirmed_disclosures
+    await check_secrecy(
+        tx, matter, action, readers, content.written_by_officer(), confirmed_details
+    )
+    await check_files_passed_on(
+        tx, matter, readers, content.exhibits, content.confirmed_disclosures
+    )
 
 
 @dataclass(frozen=True, slots=True)

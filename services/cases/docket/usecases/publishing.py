@@ -15,7 +15,7 @@ from services.cases.docket.domain.lifecycle import (
 from services.cases.docket.domain.matter import Deadline, DocketEntry, Matter
 from services.cases.docket.domain.notice_details import deadline_name_of, notice_outcome_of
 from services.cases.docket.domain.procedures import INSPECTION
-from services.cases.docket.domain.reporters import addresses_to_notify
+from services.cases.docket.domain.reporters import address_for_receipt, addresses_to_notify
 from services.cases.docket.domain.settlement import concludes_dispute
 from services.cases.docket.domain.submissions import is_submission
 from services.cases.docket.usecases.submissions import alert_to_submission
@@ -60,6 +60,10 @@ async def publish_entry(
 
     for address in addresses_to_notify(matter, readers, entry.subject):
         await tx.publish(ReporterAddressed(matter_id=matter.id, email=address))
+    if own_address := address_for_receipt(matter):
+        await tx.publish(
+            ReporterAddressed(matter_id=matter.id, email=own_address, occasion="receipt")
+        )
 
     recipients = matter.recipients_of(readers, author=None if is_letter else entry.member_id)
     if not recipients:

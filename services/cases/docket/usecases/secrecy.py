@@ -1,35 +1,48 @@
-"""Checks that texts written by officers do not reveal confidential unit names to their readers (Art. 22)."""
+"""Checks that the texts and files of officers do not reveal confidential names to their readers (Art. 22)."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from typing import Any
 
 from services.cases.docket.domain.lifecycle import Action, Capacity
 from services.cases.docket.domain.matter import Matter
-from services.cases.docket.domain.secrecy import READ_BY_ALL_MEMBERS, check_names, hides_respondent
+from services.cases.docket.domain.reporters import Complaint
+from services.cases.docket.domain.secrecy import (
+    READ_BY_ALL_MEMBERS,
+    check_contact_details,
+    check_names,
+    hides_respondent,
+)
 from services.cases.docket.domain.succession import successors_in
+from services.cases.docket.errors import NamesSecretUnit
+from services.cases.docket.store.complaints import (
+    complaints_behind,
+    copies_of_authors_files,
+    reported_in_file_of,
+)
+from services.cases.docket.store.documents import Exhibit
 from services.cases.docket.store.matters import reporters_in
 from services.cases.docket.store.roster import names_of
-from services.cases.docket.store.senders import reported_in_file_of, senders_in
 from shared.db.transaction import Transaction
 
 
 async def check_secrecy(
-    tx: Transaction, matter: Matter, action: Action, readers: Collection[Capacity], content: Any
+    tx: Transaction,
+    matter: Matter,
+    action: Action,
+    readers: Collection[Capacity],
+    content: Any,
+    confirmed: Collection[str] | None = None,
 ) -> None:
     """Raise ``NamesSecretUnit`` if ``content`` names a reporter, a respondent's successor, or a confidential
     respondent.
 
     ``readers`` are the capacities that can see the new entry. A reporter may be named in an entry addressed to that
-    reporter. If a case concerns an abusive report, members must not learn which unit was reported. The name and address
-    of a person who reported by letter are never disclosed to others.
+    reporter. If a case concerns an abusive report, members must not learn which unit was reported. For ``confirmed``, see
+    ``check_contact_details``.
     """
     # A file is a case with its reports. The source is the matter that led to this one, and may be in another file.
     reporters = await reporters_in(tx, [matter.file_id], matter.source_id)
-    reading_units = {
-        participant.holder
-        for participant in matter.participants
-        if participant.is_unit and participant.capacity in readers
-    }
+    reading_units = _reading_units(matter, readers)
 
     secret = reporters - reading_units
     if action in READ_BY_ALL_MEMBERS:
@@ -46,24 +59,87 @@ async def check_secrecy(
         secret |= await reported_in_file_of(tx, matter.source_id) - reading_units
 
     await check_unit_names(tx, secret, reading_units - secret, content)
-    await _check_sender_details(tx, matter, content, secret_units=secret)
+    await check_personal_details(
+        tx, matter, readers, content, secret_units=secret, confirmed=confirmed
+    )
 
 
-async def _check_sender_details(
-    tx: Transaction, matter: Matter, content: Any, *, secret_units: Collection[str]
+async def check_personal_details(
+    tx: Transaction,
+    matter: Matter,
+    readers: Collection[Capacity],
+    content: Any,
+    *,
+    secret_units: Collection[str],
+    confirmed: Collection[str] | None = None,
 ) -> None:
-    """Raise ``NamesSecretUnit`` if ``content`` has the name or street of the postal sender of a related report."""
-    senders = await senders_in(tx, matter.file_id, matter.source_id)
-    own_sender = senders.pop(matter.id, None)
-    secrets = {secret for sender in senders.values() for secret in sender.secrets}
-    if not secrets:
+    """Raise ``NamesSecretUnit`` if ``content`` has the account of a related report's author, its sender's name or
+    street, or a contact detail from it.
+    """
+    own, others = await _own_and_other_complaints(tx, matter, readers)
+
+    if secrets := {secret for complaint in others for secret in complaint.secrets}:
+        known_names = {secret for complaint in own for secret in complaint.secrets}
+        if any(
+            complaint.sender for complaint in others
+        ):  # only a name can be part of a unit's name
+            units = [unit for unit in matter.units if unit not in secret_units]
+            known_names.update(*(await names_of(tx, units)).values())
+        check_names(content, secret=secrets, known=known_names)
+
+    details = {detail for complaint in others for detail in complaint.contact_details}
+    details.difference_update(*(complaint.contact_details for complaint in own))
+    if details:
+        check_contact_details(content, details, confirmed)
+
+
+async def check_files_passed_on(
+    tx: Transaction,
+    matter: Matter,
+    readers: Collection[Capacity],
+    exhibits: Sequence[Exhibit],
+    confirmed: Collection[str] | None,
+) -> None:
+    """Raise ``NamesSecretUnit`` for a copy of a reporter's file whose id is not ``confirmed``.
+
+    The properties of a file can name its author, whatever its title is.
+    """
+    ids = [exhibit.document_id for exhibit in exhibits]
+    unconfirmed = set(ids).difference(confirmed or ())
+    if not unconfirmed:
         return
 
-    unit_names = await names_of(tx, [unit for unit in matter.units if unit not in secret_units])
-    known_names = set[str]().union(*unit_names.values())
-    if own_sender:
-        known_names |= own_sender.secrets
-    check_names(content, secret=secrets, known=known_names)
+    _own, others = await _own_and_other_complaints(tx, matter, readers)
+    if not others:
+        return
+
+    report_ids = [complaint.report_id for complaint in others]
+    if copies := await copies_of_authors_files(tx, unconfirmed, report_ids):
+        pointers = [f"/documents/{index}/id" for index, id in enumerate(ids) if id in copies]
+        raise NamesSecretUnit(
+            names=[], reason="complainant_file", unconfirmed=sorted(copies), pointers=pointers
+        )
+
+
+async def _own_and_other_complaints(
+    tx: Transaction, matter: Matter, readers: Collection[Capacity]
+) -> tuple[list[Complaint], list[Complaint]]:
+    """Return the related reports that the readers of an entry wrote themselves, and the other related reports."""
+    reading_units = _reading_units(matter, readers)
+
+    own, others = list[Complaint](), list[Complaint]()
+    for complaint in await complaints_behind(tx, matter):
+        is_own = complaint.report_id == matter.id or reading_units.intersection(complaint.authors)
+        (own if is_own else others).append(complaint)
+    return own, others
+
+
+def _reading_units(matter: Matter, readers: Collection[Capacity]) -> set[str]:
+    return {
+        participant.holder
+        for participant in matter.participants
+        if participant.is_unit and participant.capacity in readers
+    }
 
 
 async def check_unit_names(

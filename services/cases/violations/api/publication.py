@@ -69,6 +69,11 @@ async def correct_result(id: CaseId, body: AddAddendum, ctx: CurrentContext) -> 
     approval, submit the currently published text.
     """
     case = await publication.add_addendum(
-        ctx.tx, id, ctx.actor, body.corrected(), names_cleared_member=body.names_cleared_member
+        ctx.tx,
+        id,
+        ctx.actor,
+        body.corrected(),
+        names_cleared_member=body.names_cleared_member,
+        confirmed_disclosures=body.confirmed_disclosures,
     )
     return await ctx.matter(case)

@@ -111,6 +111,7 @@ async def add_addendum(
     corrected: Addendum,
     *,
     names_cleared_member: bool | None = None,
+    confirmed_disclosures: list[str] | None = None,
 ) -> Matter:
     """Correct a published case result by adding a new edition with the same document number.
 
@@ -118,7 +119,9 @@ async def add_addendum(
     added or removed at once. Raises ``NobodyCleared``.
     """
     choice = {} if names_cleared_member is None else {"names_cleared_member": names_cleared_member}
-    content = EntryContent(payload=corrected, more=choice)
+    content = EntryContent(
+        payload=corrected, more=choice, confirmed_disclosures=confirmed_disclosures
+    )
     matter = await enter(tx, case_id, Action.ADDENDUM, actor, content)
 
     published = await result_of(tx, case_id)

@@ -48,7 +48,13 @@ class AuthorityReply(Model):
 class SealedComplaint(Model):
     id: str
     hour: datetime
+    thread: str
     is_answered: bool
+
+    @property
+    def thread_label(self) -> str:
+        """The short label that a complaint shares with its additions. The offline tools show the same one."""
+        return self.thread[:8].upper()
 
 
 class YearlyCount(Model):
@@ -106,8 +112,9 @@ class OversightApi(Endpoints):
             Listing[SealedComplaint], "oversight-reports", answered=answered, cursor=cursor
         )
 
-    async def answer(self, id: str, sealed: str) -> None:
-        await self._request("POST", "oversight-reports", id, "answer", body={"sealed": sealed})
+    async def answer(self, id: str, sealed: str, written_for: str | None) -> None:
+        body = {"sealed": sealed, **non_empty_fields(report_id=written_for)}
+        await self._request("POST", "oversight-reports", id, "answer", body=body)
 
     async def public_statistics(self) -> Statistics:
         return await self._get(Statistics, "case-statistics")

@@ -173,6 +173,12 @@ class Statement(Input):
     documents: list[Attachment]
 
 
+class ConfirmedStatement(Statement):
+    """A statement with contact details or files from a complaint, which the officer has confirmed."""
+
+    confirmed_disclosures: list[str]
+
+
 class NewAllegation(Input):
     """A new allegation."""
 
@@ -363,13 +369,16 @@ class ViolationCasesApi(Endpoints):
         number: str,
         *,
         names_cleared_member: bool,
+        confirmed_disclosures: Sequence[str],
     ) -> Case:
         body = {
             "text": text,
             "summary": summary,
             "redactions": redactions,
             **non_empty_fields(
-                document_number=number, names_cleared_member=names_cleared_member or None
+                document_number=number,
+                names_cleared_member=names_cleared_member or None,
+                confirmed_disclosures=confirmed_disclosures or None,
             ),
         }
         return await self._send("POST", Case, CASES, id, "publication", body=body)
@@ -380,10 +389,13 @@ class ViolationCasesApi(Endpoints):
         text: ResultText,
         summary: ResultText | None,
         *,
+        confirmed_disclosures: Sequence[str],
         names_cleared_member: bool | None = None,
     ) -> Case:
         """Correct the text of a published result. Sending a colleague's text unchanged approves it."""
         body: dict[str, object] = {"text": text, "summary": summary}
+        if confirmed_disclosures:
+            body["confirmed_disclosures"] = confirmed_disclosures
         if names_cleared_member is not None:
             body["names_cleared_member"] = names_cleared_member
         return await self._send("POST", Case, CASES, id, "addendum", body=body)

@@ -11,6 +11,7 @@ from services.portal.client.cases.violation_cases import (
 )
 from services.portal.views.cases.labels import MEASURES, VERDICTS
 from services.portal.views.cases.opening import allegations_field, files_field
+from services.portal.views.disclosures import DisclosureForm
 from services.portal.views.documents.numbers import case_number_field, result_number_field
 from services.portal.web.fields import (
     CheckboxField,
@@ -52,7 +53,7 @@ def fingerprint(*values: object) -> str:
     return sha256(" ".join(words).encode()).hexdigest()[:16]
 
 
-class EntryForm(Form):
+class EntryForm(DisclosureForm):
     """The base of the forms that add a text and files to the docket.
 
     Each subclass declares both fields, because their position differs.
@@ -64,7 +65,7 @@ class EntryForm(Form):
 
     @property
     def statement(self) -> Statement:
-        return Statement(text=self.text.value, documents=self.documents.attachments)
+        return self.statement_of(self.text.value, self.documents.attachments)
 
 
 class StatementForm(EntryForm):
@@ -230,7 +231,7 @@ class AppealDecisionForm(EntryForm):
     despite_unsent = _despite_unsent_field()
 
 
-class ResultTextForm(Form):
+class ResultTextForm(DisclosureForm):
     """The text and the summary of a published result, in both languages."""
 
     merges = False
@@ -301,7 +302,7 @@ class PublicationForm(ResultTextForm):
         ]
 
 
-class TextApprovalForm(Form):
+class TextApprovalForm(DisclosureForm):
     """The approval of a colleague's text for the result.
 
     ``entry`` is the number of the docket entry whose text the page showed.

@@ -8,9 +8,10 @@ from fastapi import APIRouter, Response
 from services.portal.client.cases.violation_cases import NewAllegation, SourceMatter, Statement
 from services.portal.client.endpoints import OptionalCalls, all_pages
 from services.portal.views.cases.provisions import citable_provisions
+from services.portal.views.disclosures import DisclosureForm
 from services.portal.web.fields import CheckboxField, DateField, SelectField, TextAreaField
 from services.portal.web.file_fields import UploadsField
-from services.portal.web.forms import FORM, ActionTexts, FieldGroup, Form, RowsField
+from services.portal.web.forms import FORM, ActionTexts, FieldGroup, RowsField
 from services.portal.web.i18n import _, _l, localized
 from services.portal.web.member_field import MemberField
 from services.portal.web.page import Back, CurrentPage, Page
@@ -21,8 +22,8 @@ router = APIRouter(prefix="/violation-cases")
 OPENING = ActionTexts(
     _l("Open a case"),
     _l(
-        "Use this if there is no complaint. The member does not see the case until the investigator serves "
-        "the allegations. A colleague can discontinue a case that was opened by mistake."
+        "Use this if no complaint is awaiting screening. The member does not see the case until the investigator "
+        "serves the allegations. A colleague can discontinue a case that was opened by mistake."
     ),
     _l("The case has been opened."),
 )
@@ -69,7 +70,7 @@ def allegations_field() -> RowsField[AllegationRow]:
     )
 
 
-class OpeningForm(Form):
+class OpeningForm(DisclosureForm):
     """The allegations and the reasons with which a case is opened.
 
     Call ``offer_provisions`` before validating it, and ``assign_investigator`` once the case is open.
@@ -88,7 +89,7 @@ class OpeningForm(Form):
 
     @property
     def statement(self) -> Statement:
-        return Statement(text=self.text.value, documents=self.documents.attachments)
+        return self.statement_of(self.text.value, self.documents.attachments)
 
     @property
     def conduct(self) -> list[NewAllegation]:

@@ -234,6 +234,7 @@ async def publish_result(page: CurrentPage, id: str) -> Response:
                 redactions=form.omissions,
                 number=form.document_number.value,
                 names_cleared_member=form.names_cleared_member.value,
+                confirmed_disclosures=form.confirmed_disclosures,
             )
             return page.redirect(file.path, _success_message(case, "publication"))
 
@@ -277,6 +278,7 @@ async def correct_result(page: CurrentPage, id: str, edit: str = "") -> Response
                 id,
                 form.result_text,
                 form.result_summary,
+                confirmed_disclosures=form.confirmed_disclosures,
                 names_cleared_member=None if choice == is_named else choice,
             )
             return page.redirect(file.path, _success_message(case, "addendum"))
@@ -322,7 +324,10 @@ async def _approve_text(page: Page, file: LoadedCase) -> Response:
             summary = shown.details.summary
             with form.sending() as api:
                 case = await api.violation_cases.correct_result(
-                    file.case.id, _as_input(text), _as_input(summary) if summary else None
+                    file.case.id,
+                    _as_input(text),
+                    _as_input(summary) if summary else None,
+                    confirmed_disclosures=form.confirmed_disclosures,
                 )
                 # ``words_wait`` is true if the text still awaits a second officer's approval.
                 done = _success_message(case, "addendum") if case.words_wait else APPROVAL.done

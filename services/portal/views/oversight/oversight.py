@@ -4,10 +4,12 @@ The complainant's pages are offline pages: opening one causes no request, and it
 """
 
 import base64
+import re
 import secrets
 from collections.abc import Iterator
 from contextlib import contextmanager
 from http import HTTPStatus
+from typing import ClassVar
 
 from fastapi import APIRouter, Response
 from wtforms import ValidationError
@@ -30,6 +32,11 @@ MAX_FILES_KILOBYTES = 700
 """With this much in Base64 and the longest text, a request stays below the API's limit of 1 MiB."""
 
 CODE_INPUT = {"autocomplete": "off", "autocapitalize": "characters", "spellcheck": "false"}
+
+_PASTED_REPLY = re.compile(
+    r'(?:\{"report_id":")?(?P<id>ovs_[0-9a-f]{32})(?:","sealed":")?(?P<sealed>[^"]*)(?:"\})?'
+)
+"""A reply without its whitespace, as oversight.html shows it or as the command line prints it."""
 
 COMPLAIN = ActionTexts(
     _l("Complain about the association"),
@@ -109,10 +116,19 @@ class FollowUpForm(Form):
 
 
 class SealedReplyForm(Form):
+    pointers: ClassVar = {"report_id": "sealed"}
+
     sealed = TextAreaField(
         _l("Encrypted reply"),
         _l("Write and encrypt your reply in oversight.html, then paste the result here."),
     )
+
+    @property
+    def id_and_ciphertext(self) -> tuple[str | None, str]:
+        """The id of the complaint for which the reply was written, if it was pasted too, and the encrypted reply."""
+        pasted = "".join(self.sealed.value.split())
+        match = _PASTED_REPLY.fullmatch(pasted)
+        return (match["id"], match["sealed"]) if match else (None, pasted)
 
 
 @router.api_route("/oversight", methods=FORM)
@@ -195,8 +211,9 @@ async def answer_complaint(page: PublicPage, id: str) -> Response:
 
     if await form.is_valid():
         message = _("This is not an encrypted reply. Copy the whole result from oversight.html.")
+        written_for, sealed = form.id_and_ciphertext
         with form.sending() as api, _replacing_errors("/sealed", message):
-            await api.oversight.answer(id, "".join(form.sealed.value.split()))
+            await api.oversight.answer(id, sealed, written_for)
             return page.redirect("oversight-reports", ANSWER.done)
 
     back = Back("oversight-reports", _("Complaints about the association"))
@@ -222,6 +239,8 @@ def _replacing_errors(pointer: str, message: str) -> Iterator[None]:
     try:
         yield
     except Refused as refusal:
+        if refusal.code == "answer_for_another_report":
+            raise
         if any(error.get("pointer") == pointer for error in refusal.problem.get("errors") or ()):
             raise _refusal_at(pointer, message, refusal.status) from None
         raise

@@ -5,6 +5,7 @@ from collections.abc import Mapping
 from services.portal.client.cases.reports import ComplainantInput, NewIncident, StatementAction
 from services.portal.client.cases.violation_cases import Statement
 from services.portal.views.cases.opening import files_field
+from services.portal.views.disclosures import DisclosureForm
 from services.portal.views.matters import StatementStep
 from services.portal.web.fields import (
     CheckboxField,
@@ -24,6 +25,10 @@ NO_CITATION = "–"
 
 Here a complainant chooses a provision, or leaves that to the officer.
 """
+
+READ_BY_REPORTERS = _l(
+    "A member or the authority that complained can read this. A private person cannot, and is told only the outcome."
+)
 
 NEW = ActionTexts(
     _l("Complain about a member"),
@@ -58,8 +63,8 @@ STATEMENTS: Mapping[StatementAction, StatementStep] = {
         ActionTexts(
             _l("Ask the complainant"),
             _l(
-                "Only the complainant and the association can read the question and its answer. The complainant is "
-                "notified, and it cannot be edited later."
+                "Only the complainant and the association can read the question and its answer. It cannot be edited "
+                "later."
             ),
             _l("Your question has been recorded for the complainant."),
             button=_l("Send"),
@@ -88,7 +93,9 @@ STATEMENTS: Mapping[StatementAction, StatementStep] = {
     "withdrawal": StatementStep(
         ActionTexts(
             _l("Withdraw the complaint"),
-            _l("If a case has been opened, it continues without you. This cannot be undone."),
+            _l(
+                "The association can still investigate, but you will not be told the outcome. This cannot be undone."
+            ),
             _l("Your complaint has been withdrawn."),
         ),
         _l("Why are you withdrawing it?"),
@@ -110,9 +117,9 @@ RECORD_REPLY = StatementStep(
 OPENING = ActionTexts(
     _l("Open a case"),
     _l(
-        "Rewrite the facts so that they do not reveal the complainant, and choose a provision for each. The "
-        "member does not see the case until the investigator serves the allegations. The complainant is "
-        "notified. A colleague can discontinue a case that was opened by mistake."
+        "State the facts in your own words, so that they do not reveal the complainant. The member does not see "
+        "the case until the investigator serves the allegations. A colleague can discontinue a case that was "
+        "opened by mistake."
     ),
     _l("The case has been opened."),
 )
@@ -181,7 +188,13 @@ class ReportForm(Form):
         _l("The member does not read this. The association cannot order a refund or damages."),
         rows=3,
     )
-    documents = UploadsField(_l("Evidence"), _l("For example, screenshots or contracts."))
+    documents = UploadsField(
+        _l("Evidence"),
+        _l(
+            "For example, screenshots or contracts. The association may pass a file on to the member. Its properties "
+            "can name its author or where it was made, so remove those first."
+        ),
+    )
     by_post = CheckboxField(
         _l("The complainant gave an address, and is answered by letter"),
         _l("The acknowledgement, questions and the outcome become letters for you to print."),
@@ -208,19 +221,19 @@ class ReportForm(Form):
         return ComplainantInput(name=name, postal_address=address) if self.by_post.value else None
 
 
-class JoiningForm(Form):
+class JoiningForm(DisclosureForm):
     merges = False
     case_id = RadioField(_l("Which case?"))
     text = TextAreaField(
         _l("Why does it belong to that case?"),
-        _l("The complainant may read this. Do not name other complainants."),
+        READ_BY_REPORTERS,
         rows=3,
     )
     documents = files_field()
 
     @property
     def reasons(self) -> Statement:
-        return Statement(text=self.text.value, documents=self.documents.attachments)
+        return self.statement_of(self.text.value, self.documents.attachments)
 
 
 class SenderForm(Form):

@@ -219,12 +219,15 @@ async def report_page(page: CurrentPage, id: str) -> Response:
 
 @router.api_route("/reports/{id}/opening", methods=FORM)
 async def open_case(page: CurrentPage, id: str) -> Response:
-    """Show or handle the form that opens a violation case, prefilled with the complaint's incidents."""
+    """Show or handle the form that opens a violation case.
+
+    It proposes the complaint's dates and provisions, but never its words, in which people often identify themselves.
+    """
     file = await read_file(page, id)
     incidents = file.filing.details.allegations if file.filing else []
-    rows = [incident.model_dump(exclude={"citation"}) for incident in incidents]
+    rows = [incident.model_dump(exclude={"citation", "facts"}) for incident in incidents]
     form = await page.form(opening.OpeningForm, file.report, "opening", allegations=rows)
-    form.text.description = _("The complainant may read this, but nothing else about the case.")
+    form.text.description = forms.READ_BY_REPORTERS
     case_officers, _offered = await asyncio.gather(
         opening.count_case_officers(page), opening.offer_provisions(page, form.allegations)
     )

@@ -216,7 +216,7 @@ async def test_an_encrypted_reply_pasted_with_a_line_break_reaches_the_complaina
     assert "已受理。" in text_of(await browser.submit("/en/oversight/follow-up", {"code": code}))
 
 
-async def test_the_list_offers_no_reply_form_for_an_answered_complaint(
+async def test_an_answered_complaint_keeps_its_link_for_a_second_reply(
     app: RunningApp, browser: Browser, authority_key: X25519PrivateKey
 ) -> None:
     _, report = await complain_and_sign_in_as_authority(app, browser)
@@ -224,4 +224,31 @@ async def test_the_list_offers_no_reply_form_for_an_answered_complaint(
 
     await browser.submit(address, {"sealed": encrypt_answer("已受理。", report, authority_key)})
 
-    assert address not in (await browser.http.get("/en/oversight-reports")).text
+    assert address in (await browser.http.get("/en/oversight-reports")).text
+
+
+@pytest.mark.parametrize("pasted", ["%s %s", '{"report_id": "%s", "sealed": "%s"}'])
+async def test_a_reply_from_either_tool_is_accepted_only_under_its_own_complaint(
+    app: RunningApp, browser: Browser, authority_key: X25519PrivateKey, pasted: str
+) -> None:
+    code, report = await complain_and_sign_in_as_authority(app, browser)
+    other = (await app.public.post(PATH, {"text": TEXT}, expect=201))["receipt"]["sha256"][:32]
+    reply = {"sealed": pasted % (report["id"], encrypt_answer("已受理。", report, authority_key))}
+
+    refused = await browser.submit(f"/en/oversight-reports/ovs_{other}/answer", reply)
+    assert "written for another complaint" in text_of(refused)
+
+    await browser.submit(f"/en/oversight-reports/{report['id']}/answer", reply)
+    assert "已受理。" in text_of(await browser.submit("/en/oversight/follow-up", {"code": code}))
+
+
+async def test_the_list_labels_an_addition_like_its_complaint(
+    app: RunningApp, browser: Browser
+) -> None:
+    code, report = await complain_and_sign_in_as_authority(app, browser)
+    await app.public.post(PATH, {"text": "补充：时间是4月2日", "code": code}, expect=201)
+    await app.public.post(PATH, {"text": TEXT}, expect=201)
+
+    listed = text_of(await browser.http.get("/en/oversight-reports"))
+
+    assert listed.count(f"Thread {report['thread'][:8].upper()}") == 2

@@ -244,13 +244,13 @@ async def test_an_employee_and_a_self_reporting_company_both_get_the_verdict_of_
         assert await answers(author, report) == ["breach"]
 
 
-async def test_a_reporting_employee_gets_one_email_for_the_question_and_one_for_the_verdict(
+async def test_a_reporting_employee_gets_one_email_each_for_receipt_question_and_verdict(
     office: CaseOffice, employee_and_self_report: dict[Caller, str]
 ) -> None:
     await question_and_decide_in_one_case(office, employee_and_self_report)
 
     emails = await office.published_events("cases.matter.reporter_addressed.v1")
-    assert [event["email"] for event in emails] == ["chen@home.example"] * 2
+    assert [event["email"] for event in emails] == ["chen@home.example"] * 3
 
 
 async def test_a_self_reporting_company_never_learns_of_its_employees_report_in_the_same_case(

@@ -110,8 +110,8 @@ REPORT = Procedure(
                 ReportStatus.JOINED,
             ),
             leads_to=ReportStatus.WITHDRAWN,
-            by=(Capacity.REPORTER,),
-            visible_to=(Capacity.ORGAN, Capacity.REPORTER),
+            by=(Capacity.REPORTER, Capacity.INFORMANT),
+            visible_to=ORGAN_AND_AUTHOR,
             meets=(RUNNING,),
         ),
         ActionRule(

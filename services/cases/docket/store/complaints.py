@@ -1,0 +1,82 @@
+"""Queries for the contents of reports that can identify their authors."""
+
+from collections.abc import Collection
+
+from services.cases.docket.domain.matter import Matter
+from services.cases.docket.domain.reporters import Complaint, PostalSender
+from shared.db.transaction import Transaction
+from shared.kernel.actor import Subject
+
+_AUTHORS_ACTIONS = ["filing", "tip", "response", "objection", "withdrawal"]
+"""The entries that a report's author makes, or that an officer records for the author."""
+
+
+async def complaints_behind(tx: Transaction, matter: Matter) -> list[Complaint]:
+    """Return the reports in a matter's file, and in the files of the matters that led to its cases."""
+    rows = await tx.rows(
+        """
+        SELECT m.id, s.name, s.postal_address, own.*, ARRAY(
+            SELECT holder FROM participants WHERE matter_id = m.id AND capacity IN ('reporter', 'informant')
+        ) AS authors, ARRAY(
+            SELECT x.title FROM exhibits AS x WHERE x.matter_id = m.id AND x.number = ANY (own.numbers)
+        ) AS titles
+        FROM matters AS m LEFT JOIN senders AS s ON s.matter_id = m.id, LATERAL (
+            SELECT array_agg(e.number) AS numbers,
+                array_agg(e.subject) FILTER (WHERE e.capacity IN ('reporter', 'informant')) AS subjects,
+                array_agg(concat_ws(E'\\n', e.text, (
+                    SELECT string_agg(concat_ws(E'\\n', a ->> 'facts', a ->> 'citation'), E'\\n')
+                    FROM jsonb_array_elements(CAST(e.details AS jsonb) -> 'allegations') AS a
+                ))) AS texts
+            FROM docket_entries AS e WHERE e.matter_id = m.id AND e.action = ANY (:actions)
+        ) AS own
+        WHERE m.id LIKE 'rpt%' AND m.file_id = ANY (ARRAY(
+            SELECT file_id FROM matters WHERE id IN (:matter, :file)
+            UNION SELECT source.file_id FROM matters AS filed JOIN matters AS source ON source.id = filed.source_id
+            WHERE filed.file_id = :file
+        ))
+        """,
+        matter=matter.id,
+        file=matter.file_id,
+        actions=_AUTHORS_ACTIONS,
+    )
+    return [
+        Complaint(
+            report_id=row.id,
+            authors=row.authors,
+            accounts=[Subject.parse(subject).sub for subject in row.subjects or ()],
+            sender=PostalSender(row.name, row.postal_address) if row.name else None,
+            texts=[*(row.texts or ()), *row.titles],
+        )
+        for row in rows
+    ]
+
+
+async def copies_of_authors_files(
+    tx: Transaction, document_ids: Collection[str], report_ids: Collection[str]
+) -> set[str]:
+    """Return the ids in ``document_ids`` whose checksum is that of a file from the author of one of the reports."""
+    rows = await tx.rows(
+        """
+        SELECT id FROM documents WHERE id = ANY (:documents) AND sha256 IN (
+            SELECT d.sha256 FROM exhibits AS x
+            JOIN docket_entries AS e USING (matter_id, number) JOIN documents AS d ON d.id = x.document_id
+            WHERE x.matter_id = ANY (:reports) AND e.action = ANY (:actions)
+        )
+        """,
+        documents=list(document_ids),
+        reports=list(report_ids),
+        actions=_AUTHORS_ACTIONS,
+    )
+    return {row.id for row in rows}
+
+
+async def reported_in_file_of(tx: Transaction, matter_id: str) -> set[str]:
+    """Return the units that were reported in any matter of the same case file as ``matter_id``."""
+    rows = await tx.rows(
+        """
+        SELECT p.holder FROM participants AS p JOIN matters AS m ON m.id = p.matter_id
+        WHERE p.capacity = 'reported' AND m.file_id = (SELECT file_id FROM matters WHERE id = :id)
+        """,
+        id=matter_id,
+    )
+    return {row.holder for row in rows}
