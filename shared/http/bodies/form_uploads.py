@@ -13,7 +13,7 @@ from python_multipart.multipart import parse_options_header
 
 from shared.http.errors.problems import BodyTooLarge, BodyUnreadable, InvalidRequest
 from shared.http.responses.files import BYTES
-from shared.kernel.headers import media_type_in
+from shared.kernel.headers import JSON, media_type_in
 
 FORM_DATA = "multipart/form-data"
 FORM_OVERHEAD_BYTES = 64 * 1024
@@ -38,6 +38,12 @@ def reject_mislabelled_form(media_type: str, first_bytes: bytes) -> None:
     """Raise an error if a body of another media type is a form, which would be stored with its boundaries."""
     if media_type not in _CONTAINERS and _START_OF_FORM.match(first_bytes):
         raise _unreadable("mislabelled_form")
+
+
+def reject_serialized_file(media_type: str, first_bytes: bytes) -> None:
+    """Raise an error for ``{}``, which JavaScript clients send if they serialize a ``File`` or ``FormData`` as JSON."""
+    if media_type == JSON and first_bytes == b"{}":
+        raise _unreadable("serialized_file")
 
 
 @dataclass

@@ -21,6 +21,7 @@ from shared.http.bodies.form_uploads import (
     FORM_OVERHEAD_BYTES,
     FormUpload,
     reject_mislabelled_form,
+    reject_serialized_file,
 )
 from shared.http.bodies.large_bodies import cut_invalid_lists
 from shared.http.errors.problems import BodyTooLarge, BodyTooSlow, MediaTypeUnsupported
@@ -227,9 +228,12 @@ CurrentUpload = Annotated[Upload, Depends(current_upload)]
 def check_media_type(request: LimitedRequest, rule: BodyRule) -> None:
     """Raise MediaTypeUnsupported if the body's ``Content-Type`` or ``Content-Encoding`` is not accepted.
 
-    Raise BodyUnreadable if the body is a form, and its ``Content-Type`` says otherwise.
+    Raise BodyUnreadable if the body is a form, and its ``Content-Type`` says otherwise, or if it is what remains of a
+    file after ``JSON.stringify``.
     """
     _reject_content_encoding(request, rule)
+    if rule.takes_forms and request.form_upload is None:
+        reject_serialized_file(media_type_in(request.content_type), request.first_bytes)
 
     accepted = list(rule.media_types)
     header = request.content_type

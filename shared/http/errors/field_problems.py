@@ -93,6 +93,11 @@ _MESSAGES: Final[Mapping[str, Text]] = {
         "The body is a form under another Content-Type. Send it as multipart/form-data with its boundary "
         "(in OkHttp, setType(MultipartBody.FORM)), or send only the file",
     ),
+    "serialized_file": Text(
+        "内容是 {{}}，文件在序列化为 JSON 时已丢失。请发送文件本身（openapi-fetch 请设置 bodySerializer）",
+        "The body is {{}}, so the file was lost when it was serialized as JSON. Send the file itself "
+        "(in openapi-fetch, set bodySerializer)",
+    ),
     "encoded_part": Text(
         "表单内容不得使用 Content-Transfer-Encoding 编码",
         "Send the parts of the form without a Content-Transfer-Encoding",

@@ -26,6 +26,19 @@ def as_form(request: Request, **fields: str) -> Request:
     return replace(request, content=form.read(), headers=headers)
 
 
+def upload_operations(world: World) -> list[tuple[str, str]]:
+    uploads = [
+        (service, route.name)
+        for service, app in world.apps.items()
+        for route in app.routes
+        if isinstance(route, ServiceRoute)
+        and not route.body_rule.is_json
+        and route.name not in NOT_UPLOADS
+    ]
+    assert len(uploads) >= 8, "too few upload routes were found"
+    return uploads
+
+
 async def test_evidence_sent_as_a_form_is_downloaded_unchanged(world: World) -> None:
     picture = png_image()
     upload = Request("POST", "/v1/documents", Who.FULL, content=picture)
@@ -49,17 +62,7 @@ async def test_every_upload_route_gets_the_same_file_from_a_form(world: World) -
     Equal responses show that the bytes were equal, because a key is replayed only for the same bytes. The seal, which
     has no key, returns its checksum.
     """
-    uploads = [
-        (service, route.name)
-        for service, app in world.apps.items()
-        for route in app.routes
-        if isinstance(route, ServiceRoute)
-        and not route.body_rule.is_json
-        and route.name not in NOT_UPLOADS
-    ]
-    assert len(uploads) >= 8, "too few upload routes were found"
-
-    for operation in uploads:
+    for operation in upload_operations(world):
         plain = await REQUESTS[operation](world)
         key = {"Idempotency-Key": "form-upload"}
         first = await world.send(as_form(plain), headers=key)
@@ -67,6 +70,36 @@ async def test_every_upload_route_gets_the_same_file_from_a_form(world: World) -
 
         repeated = await world.send(plain, headers=key)
         assert repeated.json() == first.json(), operation
+
+
+@pytest.mark.slow
+async def test_every_upload_route_refuses_a_file_that_was_serialized_as_json(world: World) -> None:
+    for operation in upload_operations(world):
+        upload = await REQUESTS[operation](world)
+        headers = {**upload.headers, "Content-Type": "application/json; charset=utf-8"}
+
+        response = await world.send(replace(upload, content=b"{}", headers=headers))
+
+        assert response.status_code == 400, operation
+        assert response.json()["errors"][0]["code"] == "serialized_file"
+
+
+@pytest.mark.parametrize(
+    ("content", "media_type"),
+    [
+        (b'{"visits": 3}', "application/json"),
+        (b"{}\n{}\n", "application/json"),
+        (b"{}", "application/octet-stream"),
+    ],
+)
+async def test_a_json_file_can_be_evidence(world: World, content: bytes, media_type: str) -> None:
+    headers = {"Content-Type": media_type}
+
+    uploaded = await world.as_(Who.FULL).post(
+        "/v1/documents", content=content, headers=headers, expect=201
+    )
+
+    assert uploaded["sha256"] == hashlib.sha256(content).hexdigest()
 
 
 async def test_dry_run_as_a_form_field_does_not_start_a_real_import(world: World) -> None:
