@@ -15,6 +15,7 @@ from services.notifications.delivery.usecases.issuing import issue_announcement
 from services.notifications.delivery.usecases.member_webhooks import create_member_webhooks
 from services.notifications.endpoints import store as endpoints
 from services.notifications.endpoints.store import machine_now
+from services.notifications.mail.store import officer_emails
 from services.notifications.mail.store.mandates import record_machine_mandates
 from services.notifications.mail.store.member_addresses import is_address_of_a_member
 from services.notifications.mail.usecases.emails import email_replaced_contacts, queue_email
@@ -62,11 +63,13 @@ from shared.contracts.amendments import (
 )
 from shared.contracts.base import Event
 from shared.contracts.cases import (
+    AccountReminded,
     FurtherStepNamed,
     LetterSetAside,
     MatterExplained,
     MatterStepNamed,
     MatterUpdated,
+    OfficerReminded,
     ReporterAddressed,
     ResultPublished,
 )
@@ -97,7 +100,7 @@ from shared.contracts.notifications import (
 )
 from shared.contracts.pending import PendingActAdvanced
 from shared.db.transaction import Transaction
-from shared.kernel.actor import Issuer, Role
+from shared.kernel.actor import Actor, Issuer, Role, Subject
 from shared.kernel.ids import min_id_at
 from shared.logs import get_logger
 from shared.messaging.handler import EventHandler, EventHandlers, each
@@ -298,6 +301,18 @@ async def notify_of_2fa_change(
         await email_2fa_alert(tx, event.officer_id, announcement)
 
 
+async def remind_account(
+    tx: Transaction,
+    event: AccountReminded,
+    *,
+    notify: Callable[[Transaction, Event], Awaitable[None]],
+) -> None:
+    """E-mail a reminder to the address that an officer has entered for the daily summary, if there is one."""
+    officer = Actor(Subject(event.issuer, event.sub))
+    if subscription := await officer_emails.address_of(tx, officer):
+        await notify(tx, OfficerReminded(turn_id=event.turn_id, email=subscription.address))
+
+
 async def save_contacts(tx: Transaction, event: ContactsAnnounced, *, sender: str | None) -> None:
     """Save members' contact e-mail addresses, and notify each address that is replaced."""
     contacts = {contact.member_id: contact.email for contact in event.contacts}
@@ -359,6 +374,7 @@ def handlers(
     email_2fa = partial(notify_of_2fa_change, issuer=issuer, custom_wording=custom_wording)
     on([OfficerCodeReported], each(email_2fa))
     on([MandateExpiring], each(partial(notify_of_expired_mandate, issuer=issuer, sender=sender)))
+    on([AccountReminded], each(partial(remind_account, notify=notify)))
     if sender is not None:
         on(
             [CircularBlocked, CircularCorrected, BulletinPublished],

@@ -11,6 +11,7 @@ from shared.http.load.throttling import RateLimiter, WriteLimiter
 from shared.http.metrics import Metrics
 from shared.http.minimal_state import AppState
 from shared.http.service_info import BackgroundStatus, ServiceInfo
+from shared.http.sign_ins import SignInRecorder
 from shared.http.tokens.verifier import TokenVerifier
 from shared.stores.officers.officers import CurrentRoles
 
@@ -31,6 +32,7 @@ class ServiceState(AppState):
     metrics: Metrics
     background: BackgroundStatus
     present_roles: CurrentRoles
+    sign_ins: SignInRecorder
     cursor_key: bytes
     group_commit: GroupCommit
     exports: ExportCache

@@ -9,6 +9,7 @@ from fastapi import APIRouter
 
 from shared.contracts.pending import PendingActAdvanced
 from shared.db.transaction import Reader
+from shared.http.sign_ins import SaveSignIn
 from shared.kernel.errors import Refusal
 from shared.settings import ServiceSettings, SuiteSettings
 from shared.stores.roster.mandates import Represented
@@ -30,6 +31,7 @@ class Api:
     - ``webhooks``: OpenAPI path items for the webhooks that the service sends, by type.
     - ``schemas``: returns additional named schemas for the OpenAPI document, which no route refers to.
     - ``callers``: returns who may call an operation, given its path and id, or None if its access rule says it all.
+    - ``save_sign_in``: stores the roles of an officer who calls with a token from an external identity provider.
     """
 
     routers: Sequence[APIRouter]
@@ -37,6 +39,7 @@ class Api:
     webhooks: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
     schemas: Callable[[], Mapping[str, Any]] = dict
     callers: Callable[[str, str], DocumentedCallers | None] = lambda _path, _operation_id: None
+    save_sign_in: SaveSignIn | None = None
 
 
 class ServiceInfo(Protocol):

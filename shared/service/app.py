@@ -23,6 +23,7 @@ from shared.http.minimal_state import attach_state
 from shared.http.route import ServiceRoute
 from shared.http.server.health import health_routes
 from shared.http.server.middleware import add_middleware
+from shared.http.sign_ins import SignInRecorder
 from shared.http.tokens.verifier import TokenVerifier
 from shared.messaging.bus import Bus
 from shared.service.background import ALL_PARTS, BackgroundRunner, ServicePart
@@ -123,6 +124,7 @@ def _create_state(
         metrics=metrics,
         background=background,
         present_roles=CurrentRoles(database),
+        sign_ins=SignInRecorder(database),
         # The URL serves as a secret that all processes of the service share, for signing pagination cursors.
         cursor_key=service.settings.database_url.get_secret_value().encode(),
         group_commit=GroupCommit(database),

@@ -92,12 +92,14 @@ async def save_holidays_kept_off(tx: Transaction) -> None:
     await tx.run("UPDATE convention SET keeps_holidays_off = true")
 
 
+_CAN_DECIDE_ON_HOLIDAYS = select(~convention.c.keeps_holidays_off).where(
+    select(versions.c.number).where(versions.c.in_force_on <= TODAY).exists()
+)
+
+
 async def can_decide_on_holidays(db: Reader) -> bool:
     """Check whether a text is in force, so that house rules can be set, and the secretary has not opted out of holidays."""
-    query = select(~convention.c.keeps_holidays_off).where(
-        select(versions.c.number).where(versions.c.in_force_on <= TODAY).exists()
-    )
-    return bool(await db.value(query))
+    return bool(await db.value(_CAN_DECIDE_ON_HOLIDAYS))
 
 
 _VERSIONS_WITH_TEXT = select(versions).order_by(versions.c.number)

@@ -156,6 +156,15 @@ postings = Table(
     comment="The docket entries that must reach the respondent by post",
 )
 
+sign_ins = Table(
+    "sign_ins",
+    metadata,
+    Column("subject", SubjectText, primary_key=True),
+    Column("roles", ARRAY(String(20)), nullable=False),
+    Column("last_on", Date, nullable=False),
+    comment="The case officers and mediators whose roles come from an external identity provider",
+)
+
 unit_identifiers = Table(
     "unit_identifiers",
     metadata,

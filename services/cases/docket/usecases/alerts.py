@@ -5,7 +5,12 @@ from typing import Literal, cast
 
 from services.cases.docket.domain.procedures import procedure_of
 from services.cases.docket.store.alerts import is_hidden_from_an_officer
-from services.cases.docket.usecases.recipients import address_if_visible, addresses_of_staff
+from services.cases.docket.usecases.recipients import (
+    Recipient,
+    address_if_visible,
+    addresses_of_staff,
+    staff_of,
+)
 from shared.contracts.cases import (
     AlertStage,
     CaseDelayed,
@@ -15,7 +20,6 @@ from shared.contracts.cases import (
     LetterMarkReported,
     MatterKind,
     OfficerAddressed,
-    OfficerReminded,
     OfficersAlerted,
 )
 from shared.db.transaction import Transaction
@@ -38,11 +42,11 @@ async def notify_officers(
     if not await is_hidden_from_an_officer(tx, matter_ids):
         await tx.publish(OfficersAlerted(turn_id=new_id("trn"), role=role, stage=stage))
     elif stage != "erasure_lapsed":  # which leaves nothing to do for the others
-        others = set[str]()
+        others = set[Recipient]()
         for matter_id in matter_ids:
-            others |= await addresses_of_staff(tx, matter_id, *people)
-        for address in sorted(others):
-            await tx.publish(OfficerReminded(turn_id=new_id("trn"), email=address))
+            others |= await staff_of(tx, matter_id, *people)
+        for recipient in sorted(others, key=str):
+            await tx.publish(recipient.reminder(new_id("trn")))
 
     for person in people:
         await _email_officer(tx, Actor(person, frozenset({Role(role)})), stage, matter_ids)

@@ -1,5 +1,6 @@
 """Finds the officers and mediators who may be e-mailed about a matter, and avoids e-mailing them twice."""
 
+from dataclasses import dataclass
 from hashlib import sha256
 
 from services.cases.docket.domain.lifecycle import HANDLERS, Capacity
@@ -7,7 +8,9 @@ from services.cases.docket.domain.matter import Matter
 from services.cases.docket.domain.procedures import DISPUTE
 from services.cases.docket.store.alerts import is_notification_published
 from services.cases.docket.store.matters import get_matter
+from services.cases.docket.store.sign_ins import signed_in_with
 from shared.contracts.base import Event
+from shared.contracts.cases import AccountReminded, OfficerReminded
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Role, Subject, subject_of
 from shared.kernel.addresses import is_mail_address
@@ -16,12 +19,35 @@ from shared.kernel.ids import ID_DIGITS
 from shared.stores.officers.officers import find_officer_copy, known_officers
 
 
+@dataclass(frozen=True, slots=True)
+class Recipient:
+    """An officer or mediator to be e-mailed. ``address`` is None if their account is no e-mail address."""
+
+    subject: Subject
+    address: str | None
+
+    def reminder(self, turn_id: str) -> OfficerReminded | AccountReminded:
+        if self.address:
+            return OfficerReminded(turn_id=turn_id, email=self.address)
+        return AccountReminded(turn_id=turn_id, issuer=self.subject.issuer, sub=self.subject.sub)
+
+    def __str__(self) -> str:
+        return self.address or str(self.subject)
+
+
 async def addresses_of_staff(
     tx: Transaction, matter_id: str, *left_out: Subject | str | None
 ) -> set[str]:
-    """Return the addresses of the case officers, or in a dispute of the mediators, who can see a matter.
+    """Return the e-mail addresses of ``staff_of`` a matter."""
+    return {person.address for person in await staff_of(tx, matter_id, *left_out) if person.address}
 
-    Roles from an identity provider are unknown here, so those officers are found only by their part in the file. A
+
+async def staff_of(
+    tx: Transaction, matter_id: str, *left_out: Subject | str | None
+) -> set[Recipient]:
+    """Return the case officers, or in a dispute the mediators, who can see a matter.
+
+    With an external identity provider, they are those who have signed in with the role, or have a part in the file. A
     dispute concerns all mediators only while it has none.
     """
     matter = await get_matter(tx, matter_id, None)
@@ -35,13 +61,14 @@ async def addresses_of_staff(
     }
     if role is Role.CASE_OFFICER or matter.holders_of(Capacity.MEDIATOR_POOL):
         people |= {str(officer.subject) for officer in await known_officers(tx)}
+        people |= await signed_in_with(tx, role)
 
-    addresses = set()
+    recipients = set()
     for person in people - set(map(str, left_out)):
         officer = Actor(Subject.parse(person), frozenset({role}))
-        if address := await address_if_visible(tx, officer, matter_id):
-            addresses.add(address)
-    return addresses
+        if recipient := await _recipient_if_visible(tx, officer, matter_id):
+            recipients.add(recipient)
+    return recipients
 
 
 async def get_file_of(tx: Transaction, matter: Matter) -> Matter:
@@ -62,17 +89,26 @@ async def address_if_visible(tx: Transaction, person: Actor, matter_id: str) -> 
     """Return an officer's e-mail address, or None if they have none, are known to lack the role or cannot see the
     matter.
     """
-    officer = await find_officer_copy(tx, subject_of(person))
-    if officer is None or not is_mail_address(officer.account):
-        return None
-    if officer.roles is not None and not person.roles.issubset(officer.roles):
+    recipient = await _recipient_if_visible(tx, person, matter_id)
+    return recipient.address if recipient else None
+
+
+async def _recipient_if_visible(tx: Transaction, person: Actor, matter_id: str) -> Recipient | None:
+    subject = subject_of(person)
+    officer = await find_officer_copy(tx, subject)
+    if officer is None:
+        if not any([str(subject) in await signed_in_with(tx, role) for role in person.roles]):
+            return None
+    elif officer.roles is not None and not person.roles.issubset(officer.roles):
         return None
 
     try:
         await get_matter(tx, matter_id, person)
     except NotFound:
         return None
-    return officer.account
+
+    account = officer.account if officer else subject.sub
+    return Recipient(subject, account if is_mail_address(account) else None)
 
 
 def turn_id_for(*occasion: object) -> str:

@@ -9,12 +9,18 @@ from services.cases.docket.domain.work_reminders import (
     reminder_days_for,
 )
 from services.cases.docket.store.alerts import is_notification_published
-from services.cases.docket.usecases.recipients import addresses_of_staff, turn_id_for
+from services.cases.docket.usecases.recipients import Recipient, staff_of, turn_id_for
 from services.cases.overview.store.agenda import open_work
 from services.cases.postings.store import unposted_paper_work
 from services.cases.reports.store import unposted_letter_work
 from services.cases.violations.store import suspended_case_work
-from shared.contracts.cases import HandlerRole, MediatorMissing, OfficerReminded, WorkWaits
+from shared.contracts.cases import (
+    AccountReminded,
+    HandlerRole,
+    MediatorMissing,
+    OfficerReminded,
+    WorkWaits,
+)
 from shared.db.transaction import Transaction
 from shared.kernel.time_limits import morning_of
 from shared.stores.rulebook.rulebooks import rulebook_in_force
@@ -105,14 +111,16 @@ async def _hidden_matters_by_day(
     return ids_by_day
 
 
-async def _unsent_emails_about(tx: Transaction, matter_ids: set[str]) -> list[OfficerReminded]:
+async def _unsent_emails_about(
+    tx: Transaction, matter_ids: set[str]
+) -> list[OfficerReminded | AccountReminded]:
     """Return today's reminder for each officer who can see one of these matters, and has not had it yet."""
-    addresses = set[str]()
+    recipients = set[Recipient]()
     for matter_id in matter_ids:
-        addresses |= await addresses_of_staff(tx, matter_id)
+        recipients |= await staff_of(tx, matter_id)
 
     emails = (
-        OfficerReminded(turn_id=turn_id_for(tx.today, address), email=address)
-        for address in sorted(addresses)
+        recipient.reminder(turn_id_for(tx.today, recipient))
+        for recipient in sorted(recipients, key=str)
     )
     return [email for email in emails if not await is_notification_published(tx, email.turn_id)]

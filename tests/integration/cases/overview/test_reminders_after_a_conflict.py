@@ -6,7 +6,8 @@ import pytest
 
 from deploy.demo.association import NO_CONFLICT
 from services.cases.overview.usecases.reminders import next_morning_at
-from shared.contracts.cases import OfficerReminded
+from shared.contracts.cases import AccountReminded, OfficerReminded
+from shared.kernel.actor import Role
 from shared.timers import seconds_until_due
 from tests.support.cases.disputes import A, file_dispute
 from tests.support.cases.office import CaseOffice
@@ -86,3 +87,58 @@ async def test_a_text_that_awaits_approval_reaches_the_other_officers(office: Ca
 
     assert await alerted_stages(office) == []
     assert await reminders_by_address(office) == {address_of("officer 6"): 1}
+
+
+LI, WANG, ZHAO = (f"{name}@association.example" for name in ("li", "wang", "zhao"))
+"""Accounts at an external identity provider, which have no officer record."""
+
+
+async def sign_in(office: CaseOffice, account: str, role: Role = Role.CASE_OFFICER) -> None:
+    await office.app.as_(account, role).request("GET", "/v1/cases-agenda")
+
+
+async def report_a_member_with_a_conflict(office: CaseOffice) -> None:
+    """Let Zhao declare a conflict with a member, report that member, and wait for the next morning."""
+    await declare_conflict(office, ZHAO)
+    await file_report(office, office.unit(0))
+    await advance_and_list_reminders(office, 2)
+
+
+async def test_with_a_provider_those_who_signed_in_with_the_role_are_reminded(
+    office: CaseOffice,
+) -> None:
+    await sign_in(office, LI)
+    await sign_in(office, WANG, Role.MEDIATOR)
+
+    await report_a_member_with_a_conflict(office)
+
+    assert list(await reminders_by_address(office)) == [LI]
+
+
+async def test_an_account_that_is_no_address_is_reminded_too(office: CaseOffice) -> None:
+    await sign_in(office, "7c1f0b52")
+
+    await report_a_member_with_a_conflict(office)
+
+    events = await office.published_events(AccountReminded.type)
+    assert {event["sub"] for event in events} == {"7c1f0b52"}
+
+
+async def test_an_officer_who_signs_in_without_the_role_is_not_reminded(office: CaseOffice) -> None:
+    await sign_in(office, LI)
+    await sign_in(office, LI, Role.SECRETARY)
+
+    await report_a_member_with_a_conflict(office)
+
+    assert await reminders_by_address(office) == {}
+
+
+async def test_an_officer_who_stays_away_for_a_year_is_not_reminded(office: CaseOffice) -> None:
+    await sign_in(office, LI)
+    await declare_conflict(office, ZHAO)
+    await advance_and_list_reminders(office, 366)
+
+    await file_report(office, office.unit(0))
+    await advance_and_list_reminders(office, 2)
+
+    assert await reminders_by_address(office) == {}

@@ -7,7 +7,12 @@ import pytest
 from deploy.demo.caller import Caller
 from shared.contracts.amendments import AmendmentsActAdvanced
 from shared.contracts.base import envelope
-from shared.contracts.cases import ColleagueSteppedIn, OutsiderAwaited, ReporterAddressed
+from shared.contracts.cases import (
+    AccountReminded,
+    ColleagueSteppedIn,
+    OutsiderAwaited,
+    ReporterAddressed,
+)
 from shared.contracts.membership_officers import OfficerChanged
 from shared.kernel.actor import Role
 from shared.kernel.ids import min_id_at, new_id
@@ -137,6 +142,19 @@ async def test_an_officer_who_has_left_gets_no_queued_email_about_a_matter(
         await consume_events(office.database, office.service.handlers, [message])
 
     await set_officer(office, WANG)
+
+    assert await morning_email_recipients(office, mail_server, 1) == [LI]
+
+
+async def test_a_reminder_for_an_account_goes_to_the_address_that_its_officer_has_entered(
+    office: NotificationsOffice, mail_server: Mailbox
+) -> None:
+    await office.app.as_("7c1f0b52", Role.CASE_OFFICER).put("/v1/inbox/email", {"email": LI})
+
+    for sub in ("7c1f0b52", "has no address"):
+        event = AccountReminded(turn_id=new_id("trn"), issuer=ISSUER, sub=sub)
+        message = envelope(event, id=new_id("evt"), sequence=1, time=office.register.now)
+        await consume_events(office.database, office.service.handlers, [message])
 
     assert await morning_email_recipients(office, mail_server, 1) == [LI]
 
