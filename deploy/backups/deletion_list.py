@@ -9,7 +9,7 @@ from codecs import BOM_UTF16_BE, BOM_UTF16_LE
 from collections.abc import Iterable
 from pathlib import Path
 from tempfile import NamedTemporaryFile
-from typing import Annotated
+from typing import Annotated, Literal
 
 from pydantic import AwareDatetime, BaseModel, Field, ValidationError
 
@@ -26,6 +26,8 @@ class Deletion(BaseModel, frozen=True):
     ``entered_at`` is set for contact details and is the time at which their register version was recorded. After a
     restore, the register reuses lost version numbers for other changes, so the version alone could identify a different
     address. Lines written by the later build of 0.2.0 do not have this field.
+
+    ``field`` is the one contact detail that was deleted. A line about contact details without it means all three.
     """
 
     kind: PlaceKind
@@ -33,6 +35,7 @@ class Deletion(BaseModel, frozen=True):
     version: Annotated[int, Field(ge=0, lt=2**31)]
     is_promised: bool = False
     entered_at: AwareDatetime | None = None
+    field: Literal["", "contact_person", "contact_email", "contact_phone"] = ""
 
 
 def lines_in(file: Path) -> list[str]:

@@ -15,7 +15,8 @@ async def export_deletions(services: Sequence[Service]) -> list[str]:
     """Return a JSON line for each deletion of personal data, whether done or deferred (``is_promised``).
 
     ``entered_at`` is when the contact details were recorded, which identifies them in a restored backup. A restore
-    reuses version numbers, so a row that still has an e-mail address after its deletion holds other details.
+    reuses version numbers, so a row that still has a value in a deleted field holds other details. The database may
+    be that of an earlier release, without the column ``field``.
     """
     database = _database(next(service for service in services if service.repeat_deletions))
     try:
@@ -27,9 +28,9 @@ async def export_deletions(services: Sequence[Service]) -> list[str]:
                 SELECT kind, id, version, deleted_at IS NULL AS is_promised, (
                     SELECT recorded_at FROM register_changes AS c JOIN particulars AS p ON p.entered_version = c.version
                     WHERE d.kind = 'contact' AND p.member_id = d.id AND c.version = d.version
-                      AND (d.deleted_at IS NULL OR p.contact_email = '')
-                ) AS entered_at
-                FROM deletions AS d
+                      AND (d.deleted_at IS NULL OR coalesce(to_jsonb(p) ->> coalesce(part.name, 'contact_email'), '') = '')
+                ) AS entered_at, part.name AS field
+                FROM deletions AS d, LATERAL (SELECT nullif(to_jsonb(d) ->> 'field', '') AS name) AS part
                 """
             )
     finally:

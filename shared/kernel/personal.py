@@ -43,6 +43,8 @@ class KeptBecause(StrEnum):
     REPAIR = "repair"
     NOT_SHOWN = "not_shown"
     AUTHORSHIP = "authorship"
+    SHARED_ADDRESS = "shared_address"
+    PERSON_UNKNOWN = "person_unknown"
 
 
 RETENTION_EXPLANATIONS: Mapping[KeptBecause, Text] = {
@@ -86,6 +88,14 @@ RETENTION_EXPLANATIONS: Mapping[KeptBecause, Text] = {
         "用于向单位显示推送地址由谁设置，并在您的授权终止时停用该地址。保留至该地址被修改或删除，或者您作为授权代表的姓名被删除。",
         "This data shows the organization who set a webhook's address, and stops the webhook when your authorization ends. We keep it until the address is changed or deleted, or your name as a representative is deleted.",
     ),
+    KeptBecause.SHARED_ADDRESS: Text(
+        "其他联系人也使用过该邮箱，查找其信息须凭此地址。保留至其他联系人的信息删除。",
+        "Another contact person has also used this mailbox, and their data is found by its address. We keep it until their data is deleted.",
+    ),
+    KeptBecause.PERSON_UNKNOWN: Text(
+        "该邮箱曾由多名联系人使用，因此未列出姓名和电话。提出删除请求后，由会籍管理员核实其中哪些属于本人。",
+        "Several contact persons have used this mailbox, so names and phone numbers are not listed. In a deletion request, a registrar verifies which of them are yours.",
+    ),
 }
 
 
@@ -94,7 +104,7 @@ class PersonalDataFinding:
     """An occurrence of a person's data in one record.
 
     ``path`` is the record's path under ``/v1``. ``kept_because`` is the reason for retaining the data, or None if it
-    need not be retained.
+    need not be retained. ``fields`` says which contact details are meant, also after ``values`` has been emptied.
     """
 
     kind: PlaceKind
@@ -104,6 +114,7 @@ class PersonalDataFinding:
     values: Mapping[str, str] = field(default_factory=dict)
     kept_because: KeptBecause | None = KeptBecause.RECORD
     kept_until: date | None = None
+    fields: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -118,6 +129,7 @@ class ListedDeletion:
     version: int
     is_promised: bool = False
     entered_at: datetime | None = None
+    field: str = ""
 
 
 RETENTION_GRACE_PERIOD = timedelta(days=10)

@@ -114,6 +114,12 @@
   - POST /v1/oversight-reports/{id}/answer can answer 422 answer_for_another_report
 
 - check: errors
+  changelog: "answers `person_not_chosen`"
+  differences:
+  - POST /v1/deletion-requests/{request_id}/deletion can answer 409 person_not_chosen
+  - POST /v1/membership-pending-acts/{act_id}/agreement can answer 409 person_not_chosen
+
+- check: errors
   changelog: "with `succession_under_way`"
   differences:
   - POST /v1/* can answer 409 succession_under_way

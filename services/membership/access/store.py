@@ -122,3 +122,22 @@ async def find_invitees(db: Reader, member_id: str | None) -> list[Invitee]:
     if member_id is None:
         return from_rows(Invitee, await db.rows(_ALL_INVITEES, day=None))
     return from_rows(Invitee, await db.rows(_ONE_INVITEE, day=None, member_id=member_id))
+
+
+_WITH_OUTDATED_MANDATE = (
+    _select_from_current_members(members.c.id)
+    .where(
+        exists().where(
+            _IS_VALID,
+            mandates.c.is_contact,
+            func.lower(mandates.c.name) != _ADDRESS,
+            mandates.c.name != particulars.c.contact_person,
+        )
+    )
+    .order_by(members.c.id)
+)
+
+
+async def ids_with_outdated_mandate(db: Reader) -> list[str]:
+    """Return the members whose contact address has a mandate under another name than the contact person's."""
+    return [row.id for row in await db.rows(_WITH_OUTDATED_MANDATE, day=None)]

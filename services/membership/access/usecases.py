@@ -4,9 +4,10 @@ from collections.abc import Sequence
 
 from services.membership.access.domain import Invitee
 from services.membership.access.errors import NobodyToInvite
-from services.membership.access.store import find_invitees
+from services.membership.access.store import find_invitees, ids_with_outdated_mandate
 from services.membership.mandates.domain.claim_codes import is_represented
 from services.membership.members.usecases import record_change_events
+from services.membership.register.domain.contact_mandates import follow_contact_person
 from services.membership.register.store import members
 from services.membership.register.usecases import lock_register
 from shared.db.transaction import Transaction
@@ -45,6 +46,25 @@ async def invite_contacts(
     await tx.publish(*notices)
     await register.record_changes(*changes)
     return len(invitees)
+
+
+async def renew_contact_mandates(tx: Transaction) -> int:
+    """Replace the mandates of contact addresses that still name a predecessor, and return their number.
+
+    A change of a member's details does this at once. A migration cannot, because mandates are in the hash chain.
+    """
+    member_ids = await ids_with_outdated_mandate(tx)
+    if not member_ids:
+        return 0
+
+    register = await lock_register(tx)
+    changes = [
+        (member, facts)
+        for member in (await members.get_members(tx, member_ids)).values()
+        if (facts := follow_contact_person(member, tx.now, tx.today, lambda: new_id("rep")))
+    ]
+    await register.record_changes(*changes)
+    return len(changes)
 
 
 def _approval_question(invitees: Sequence[Invitee]) -> ApprovalQuestion:

@@ -1,6 +1,5 @@
 """Request and response models for membership applications."""
 
-from dataclasses import asdict
 from datetime import date, datetime
 from typing import Annotated, Any, Literal, Self
 
@@ -380,7 +379,7 @@ class ParticularsOut(View):
 
     @classmethod
     def of(cls, particulars: Particulars) -> "ParticularsOut":
-        return cls(**asdict(particulars))
+        return cls.from_row(particulars, sectors=list(particulars.sectors))
 
 
 class EntrustedMandateOut(View):

@@ -394,7 +394,7 @@ class ChangeParticulars(Body):
     """Changes to a member's details, and the date on which they take effect (default: today).
 
     Only registrars can set `post_returned` and `unreachable`. Setting `unreachable` to false also clears the current
-    reasons why the unit is unreachable. The contact person and postal address change immediately and have no history.
+    reasons why the unit is unreachable. The contact person and postal address change immediately.
     """
 
     model_config = request_example(

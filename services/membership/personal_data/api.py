@@ -9,8 +9,17 @@ from fastapi import APIRouter, Depends
 from pydantic import Field
 
 from services.membership.members.api import READERS, CurrentContext
-from services.membership.personal_data.domain import RETENTION_RULES, DeletionRequest, RequestStatus
-from services.membership.personal_data.errors import AlreadyRequested
+from services.membership.personal_data.domain.held import RETENTION_RULES
+from services.membership.personal_data.domain.requests import (
+    DeletionRequest,
+    RequestAction,
+    RequestStatus,
+)
+from services.membership.personal_data.errors import (
+    AlreadyRequested,
+    PersonNotChosen,
+    PersonNotListed,
+)
 from services.membership.personal_data.store.requests import (
     VISIBLE_REQUESTS,
     get_request,
@@ -20,6 +29,7 @@ from services.membership.personal_data.usecases import (
     DeletionRequestActions,
     find_deletable,
     findings_of,
+    search_for,
 )
 from services.membership.register.api import REGISTRAR
 from shared.db.rows import from_row
@@ -27,10 +37,10 @@ from shared.http.access.rules import SIGNED_IN, RoleMissing
 from shared.http.declarations import declares
 from shared.http.dependencies import id_path
 from shared.http.lists.paging import CurrentPager, Page
-from shared.http.responses.views import View, request_example
+from shared.http.responses.views import MEMBER_ID, View, request_example, response_example
 from shared.http.route import ServiceRoute
 from shared.http.routes.personal import PlaceOut
-from shared.http.strict import Body, Email, Prose, Sub
+from shared.http.strict import Body, Email, Prose, SingleLine, Sub
 from shared.http.writes.approvals import PENDING_APPROVAL
 from shared.kernel.actor import Role
 from shared.kernel.errors import NotFound
@@ -78,6 +88,50 @@ class CloseDeletionRequest(Body):
     reasons: Prose
 
 
+class ChoosePeople(Body):
+    """The contact persons at a shared mailbox whom a deletion request concerns."""
+
+    model_config = request_example({"people": []})
+
+    people: Annotated[
+        list[SingleLine],
+        Field(
+            max_length=100,
+            description="The ids from the request's list of people. Send several if one person is listed under several names, and none if the person is not listed.",
+        ),
+    ]
+
+
+class ContactPersonOut(View):
+    """A contact person who has used the mailbox."""
+
+    id: str
+    name: Annotated[
+        str | None, Field(description="Null if the phone numbers were stored without a name.")
+    ]
+    phones: Annotated[list[str], Field(description="The person's phone numbers.")]
+    is_chosen: Annotated[bool, Field(description="Whether the request concerns this person.")]
+
+
+class ContactPersonsOut(View):
+    """The contact persons who have used the mailbox of a deletion request."""
+
+    model_config = response_example(
+        {
+            "items": [
+                {
+                    "id": f"{MEMBER_ID}-7",
+                    "name": "李敏",
+                    "phones": ["010-55500001"],
+                    "is_chosen": False,
+                }
+            ]
+        }
+    )
+
+    items: list[ContactPersonOut]
+
+
 class DeletionRequestOut(View):
     """A personal data deletion request and its response.
 
@@ -104,8 +158,18 @@ class DeletionRequestOut(View):
 
 
 def _request_out(
-    ctx: CurrentContext, request: DeletionRequest, findings: Sequence[PersonalDataFinding] = ()
+    ctx: CurrentContext,
+    request: DeletionRequest,
+    findings: Sequence[PersonalDataFinding] = (),
+    *,
+    is_shared: bool = False,
 ) -> DeletionRequestOut:
+    can_choose = is_shared or request.people is not None
+    actions = [
+        action
+        for action in request.open_to(ctx.actor)
+        if can_choose or action != RequestAction.PERSON
+    ]
     return DeletionRequestOut.from_row(
         request,
         object="deletion_request",
@@ -114,7 +178,7 @@ def _request_out(
         person_email=request.address,
         ended_at=request.answered_at,
         places=[PlaceOut.of(finding, ctx.url) for finding in findings or request.findings],
-        allowed_actions=request.open_to(ctx.actor),
+        allowed_actions=actions,
     )
 
 
@@ -163,9 +227,57 @@ async def list_deletion_requests(
 async def read_deletion_request(request_id: RequestId, ctx: CurrentContext) -> DeletionRequestOut:
     """Get a personal data deletion request. Only the person concerned and the registrars can read it."""
     request = await get_request(ctx.db, request_id, ctx.actor)
-    is_preview = request.status is RequestStatus.SUBMITTED and ctx.actor.has(Role.REGISTRAR)
-    findings = await findings_of(ctx.db, request, ctx.issuer) if is_preview else ()
-    return ctx.no_store(_request_out(ctx, request, findings))
+    if request.status is not RequestStatus.SUBMITTED or not ctx.actor.has(Role.REGISTRAR):
+        return ctx.no_store(_request_out(ctx, request))
+
+    found = await search_for(ctx.db, request, ctx.issuer)
+    findings = await findings_of(ctx.db, request, ctx.issuer, found)
+    return ctx.no_store(_request_out(ctx, request, findings, is_shared=found.is_shared))
+
+
+@router.get(
+    "/{request_id}/people",
+    dependencies=[Depends(REGISTRAR)],
+    summary="List the contact persons at a request's mailbox",
+)
+@declares(NotFound)
+async def list_request_people(request_id: RequestId, ctx: CurrentContext) -> ContactPersonsOut:
+    """List the contact persons who have used the e-mail address of an open deletion request.
+
+    Do not pass this list on to the requester, because it has other people's data.
+    """
+    request = await get_request(ctx.db, request_id, ctx.actor)
+    if request.status is not RequestStatus.SUBMITTED:
+        return ctx.no_store(ContactPersonsOut(items=[]))
+
+    found = await search_for(ctx.db, request, ctx.issuer)
+    items = [
+        ContactPersonOut(
+            id=person.ids[0],
+            name=person.name,
+            phones=list(person.phones.values()),
+            is_chosen=found.is_chosen(person),
+        )
+        for person in found.people
+    ]
+    return ctx.no_store(ContactPersonsOut(items=items))
+
+
+@router.post(
+    "/{request_id}/person",
+    dependencies=[Depends(REGISTRAR)],
+    summary="Choose the person at a shared mailbox",
+)
+@declares(NotAllowedNow, NotFound, PersonNotListed)
+async def choose_request_person(
+    request_id: RequestId, body: ChoosePeople, ctx: CurrentContext
+) -> DeletionRequestOut:
+    """Choose whom a deletion request concerns, if several contact persons have used its e-mail address.
+
+    Until then, the request shows nobody's name or phone number, and cannot be carried out. The choice can be changed
+    while the request is open.
+    """
+    return _request_out(ctx, await _request_actions(ctx).choose_people(request_id, body.people))
 
 
 @router.post(
@@ -174,7 +286,7 @@ async def read_deletion_request(request_id: RequestId, ctx: CurrentContext) -> D
     summary="Delete a person's data",
     responses=PENDING_APPROVAL,
 )
-@declares(Outdated, approval=True)
+@declares(Outdated, PersonNotChosen, approval=True)
 async def delete_personal_data(request_id: RequestId, ctx: CurrentContext) -> DeletionRequestOut:
     """Carry out a deletion request by deleting the person's data that does not have to be retained.
 
@@ -232,9 +344,8 @@ async def count_deletable(ctx: CurrentContext) -> DeletablesOut:
     years.
     """
     deletable = await find_deletable(ctx.db)
-    counts = Counter(
-        (RETENTION_RULES[held.place.kind], held.over_on.year) for held in deletable if held.over_on
-    )
+    records = {(held.place.record, held.over_on.year) for held in deletable if held.over_on}
+    counts = Counter((RETENTION_RULES[record.kind], year) for record, year in records)
     items = [
         DeletableOut(rule=rule, year=year, count=count)
         for (rule, year), count in sorted(counts.items())

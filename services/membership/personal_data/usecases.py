@@ -3,25 +3,36 @@
 A deletion on request needs the approval of two registrars.
 """
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from services.membership.personal_data.domain import (
+from services.membership.personal_data.domain.contacts import answer_lines
+from services.membership.personal_data.domain.held import (
     DEFERRED_DELETION_REASONS,
+    EMAIL,
     ENTRUSTED_PART,
-    GENERIC_FINDINGS,
-    REQUEST,
-    UNSEARCHABLE_FINDINGS,
     DataLocation,
-    DeletionRequest,
     HeldData,
-    RequestAction,
     has_retention_periods,
     is_past_retention_and_grace,
+)
+from services.membership.personal_data.domain.people import FoundData
+from services.membership.personal_data.domain.requests import (
+    GENERIC_FINDINGS,
+    REQUEST,
+    UNKNOWN_PERSON_FINDING,
+    UNSEARCHABLE_FINDINGS,
+    DeletionRequest,
+    RequestAction,
     response_deadline,
     without_unit,
 )
-from services.membership.personal_data.errors import AlreadyRequested
+from services.membership.personal_data.errors import (
+    AlreadyRequested,
+    PersonNotChosen,
+    PersonNotListed,
+)
+from services.membership.personal_data.store.contacts import find_contact_versions
 from services.membership.personal_data.store.erasure import (
     contacts_entered_at,
     erase_applications,
@@ -34,7 +45,11 @@ from services.membership.personal_data.store.erasure import (
     members_applied_for,
     record_deletions,
 )
-from services.membership.personal_data.store.held import find_held_data, find_permanent_data
+from services.membership.personal_data.store.held import (
+    find_held_data,
+    find_permanent_data,
+    find_records,
+)
 from services.membership.personal_data.store.requests import (
     get_request,
     lock_requests_of,
@@ -77,8 +92,9 @@ async def erase_locations(tx: Transaction, places: Sequence[DataLocation]) -> No
     Locations that are already erased or do not exist are harmless.
     """
     await lock_register(tx)
-    for start in range(0, len(places), MAX_LOCATIONS_PER_EVENT):
-        await _erase_batch(tx, places[start : start + MAX_LOCATIONS_PER_EVENT])
+    parts = [part for place in places for part in place.parts]
+    for start in range(0, len(parts), MAX_LOCATIONS_PER_EVENT):
+        await _erase_batch(tx, parts[start : start + MAX_LOCATIONS_PER_EVENT])
 
 
 async def _erase_batch(tx: Transaction, places: Sequence[DataLocation]) -> None:
@@ -103,11 +119,9 @@ async def _erase_batch(tx: Transaction, places: Sequence[DataLocation]) -> None:
             {place.id for place in applications if place.version != ENTRUSTED_PART}
         ),
         representative_ids=ids_by_kind[PlaceKind.MANDATE],
-        former_contacts=[
-            member_id
-            for member_id in ids_by_kind[PlaceKind.CONTACT]
-            if member_id not in last_contact_ids
-        ],
+        former_contacts=sorted(
+            {place.id for place in contacts if place.field == EMAIL} - last_contact_ids
+        ),
         last_contacts=sorted(last_contact_ids),
         returning_members=await members_applied_for(tx, applications),
     )
@@ -133,68 +147,106 @@ async def delete_as_promised(tx: Transaction) -> int:
 Identity = tuple[Subject | None, str | None]
 
 
+async def _search(
+    db: Reader, identities: Sequence[Identity], chosen: Sequence[str] | None = None
+) -> FoundData:
+    records = {
+        held.place: held for identity in identities for held in await find_records(db, *identity)
+    }
+    addresses = {address for _, address in identities if address}
+    member_ids = {held.member_id for held in records.values() if held.member_id}
+    versions = await find_contact_versions(db, addresses, member_ids)
+    return FoundData(addresses, list(records.values()), versions, chosen)
+
+
+async def search_for(db: Reader, request: DeletionRequest, issuer: Issuer) -> FoundData:
+    """Return what is stored under the account and the address of a request."""
+    return await _search(db, request.identities(issuer), request.people)
+
+
 async def find_personal(
     db: Reader, subject: Subject | None, address: str | None
 ) -> list[PersonalDataFinding]:
-    """Return all personal data that the membership service stores for an account or e-mail address."""
-    places = await _findings_by_location(db, [(subject, address)])
-    return [
-        *places.values(),
-        *await find_permanent_data(db, subject, address),
-        *UNSEARCHABLE_FINDINGS,
-    ]
+    """Return all personal data that the membership service stores for an account or e-mail address.
+
+    The names and phone numbers at a shared mailbox are left out, because any of its users can sign in with it.
+    """
+    identities = [(subject, address)]
+    found = await _search(db, identities)
+    return [*await _findings(db, identities, found), *UNSEARCHABLE_FINDINGS]
 
 
 async def findings_of(
-    db: Reader, request: DeletionRequest, issuer: Issuer
+    db: Reader, request: DeletionRequest, issuer: Issuer, found: FoundData
 ) -> list[PersonalDataFinding]:
     """Return each record that holds the person's data today, with any reason to retain it.
 
     The person's audit log entries are not listed individually, but covered by a single generic finding.
     """
-    identities = request.identities(issuer)
-    permanent = [
-        finding for identity in identities for finding in await find_permanent_data(db, *identity)
-    ]
-    places = await _findings_by_location(db, identities)
+    findings = await _findings(db, request.identities(issuer), found)
     return [
-        *places.values(),
-        *(finding for finding in permanent if finding.kind is not PlaceKind.ACT),
+        *(finding for finding in findings if finding.kind is not PlaceKind.ACT),
         *GENERIC_FINDINGS,
     ]
 
 
+async def _findings(
+    db: Reader, identities: Sequence[Identity], found: FoundData
+) -> list[PersonalDataFinding]:
+    permanent = [
+        finding
+        for identity in identities
+        for finding in await find_permanent_data(db, *identity)
+        if not found.names_another(finding)
+    ]
+    listed = {(finding.kind, finding.path, finding.values.get("name")) for finding in permanent}
+    other_roles = [
+        role
+        for role in found.other_roles()
+        if (role.kind, role.path, role.values["name"]) not in listed
+    ]
+
+    return [
+        *answer_lines(await _findings_by_location(db, found)),
+        *([UNKNOWN_PERSON_FINDING] if found.awaits_choice else []),
+        *other_roles,
+        *permanent,
+    ]
+
+
 async def _response_findings(
-    db: Reader, request: DeletionRequest, issuer: Issuer
+    db: Reader, request: DeletionRequest, issuer: Issuer, found: FoundData
 ) -> list[PersonalDataFinding]:
     """Return the findings to store as the response to a deletion request.
 
     Anyone can claim any e-mail address. If the person submitted the request, findings that match only the claimed
     address therefore do not reveal their unit.
     """
-    findings = await findings_of(db, request, issuer)
+    findings = await findings_of(db, request, issuer, found)
     if not request.is_own or request.address is None:
         return findings
 
-    account_findings = await findings_of(db, replace(request, address=None), issuer)
+    by_account = replace(request, address=None)
+    account_findings = await findings_of(
+        db, by_account, issuer, await search_for(db, by_account, issuer)
+    )
     address_findings = {
-        (finding.kind, finding.kept_because): without_unit(finding)
+        (finding.kind, finding.kept_because, finding.fields): without_unit(finding)
         for finding in findings
         if finding not in account_findings
     }
-    return [*address_findings.values(), *account_findings]
+    return [
+        *address_findings.values(),
+        *(finding for finding in findings if finding in account_findings),
+    ]
 
 
 async def _findings_by_location(
-    db: Reader, identities: Iterable[Identity]
+    db: Reader, found: FoundData
 ) -> dict[DataLocation, PersonalDataFinding]:
     rulebook = await rulebook_in_force(db)
     today = await db.read_today()
-    return {
-        held.place: held.finding(rulebook, today)
-        for identity in identities
-        for held in await find_held_data(db, *identity)
-    }
+    return {held.place: held.finding(rulebook, today) for held in found.own_data()}
 
 
 async def postpone_request_deadlines(tx: Transaction) -> None:
@@ -247,18 +299,37 @@ class DeletionRequestActions:
         await tx.publish(DeletionRequested(request_id=request.id, due_on=request.due_on))
         return request
 
+    async def choose_people(self, request_id: str, ids: Sequence[str]) -> DeletionRequest:
+        """Record which of the contact persons at a shared mailbox the request concerns. Raises ``PersonNotListed``."""
+        request = await get_request(self.tx, request_id, self.by)
+        REQUEST.after(request.status, RequestAction.PERSON)  # Raises if the request has ended.
+
+        found = await search_for(self.tx, request, self.issuer)
+        if not set(ids) <= {id for person in found.people for id in person.ids}:
+            raise PersonNotListed
+
+        request.people = list(ids)
+        request.version += 1
+        await save_request(self.tx, request)
+        return request
+
     async def delete(self, request_id: str) -> DeletionRequest:
         """Carry out a deletion request by erasing the person's data that does not have to be retained.
 
-        The last contact details of a former member are erased later, once they are no longer needed.
+        The last contact details of a former member are erased later, once they are no longer needed. Raises
+        ``PersonNotChosen``.
         """
         tx = self.tx
         await lock_register(tx)
         request = await get_request(tx, request_id, self.by)
         REQUEST.after(request.status, RequestAction.DELETION)  # Raises if the request has ended.
 
-        by_location = await _findings_by_location(tx, request.identities(self.issuer))
-        findings = await _response_findings(tx, request, self.issuer)
+        found = await search_for(tx, request, self.issuer)
+        if found.awaits_choice:
+            raise PersonNotChosen
+
+        by_location = await _findings_by_location(tx, found)
+        findings = await _response_findings(tx, request, self.issuer, found)
         erasable = [place for place, finding in by_location.items() if finding.kept_because is None]
         deferred = [
             place
@@ -266,9 +337,9 @@ class DeletionRequestActions:
             if finding.kept_because in DEFERRED_DELETION_REASONS
         ]
         if erasable or deferred:
-            to_approve = [by_location[place] for place in erasable + deferred]
+            to_approve = answer_lines({place: by_location[place] for place in erasable + deferred})
             # This returns even if approval is pending. The route then rolls back, and runs this again once approved.
-            await require_approval(tx, _approval_summary(request, to_approve))
+            await require_approval(tx, _approval_summary(request, found, to_approve))
 
         await erase_locations(tx, erasable)
         await record_deletions(tx, deferred, waiting=True)
@@ -301,15 +372,27 @@ class DeletionRequestActions:
 
 
 def _approval_summary(
-    request: DeletionRequest, findings: list[PersonalDataFinding]
+    request: DeletionRequest, found: FoundData, findings: list[PersonalDataFinding]
 ) -> ApprovalQuestion:
     """Build the summary of a deletion that a second registrar is asked to approve.
 
-    The summary is stored permanently, so it lists only the locations of the data and does not name the person.
+    The summary is stored permanently, so it lists only the locations of the data and does not name the person. The
+    people chosen at a shared mailbox are given by number, so that an approval does not cover another choice.
     """
     number = short_id(request.id)
+    chosen = [
+        str(position)
+        for position, person in enumerate(found.people, start=1)
+        if found.is_chosen(person)
+    ]
+    person_zh = f"，第{'、'.join(chosen)}位联系人" if chosen else ""
+    person_en = f", contact person {', '.join(chosen)}" if chosen else ""
+
     return ApprovalQuestion(
-        title=Text(f"删除个人信息（请求{number}）", f"Delete personal data (request {number})"),
+        title=Text(
+            f"删除个人信息（请求{number}{person_zh}）",
+            f"Delete personal data (request {number}{person_en})",
+        ),
         changes=tuple(
             RequestedChange(
                 f"place.{finding.kind}", Text(finding.unit_zh or "", finding.unit_en or ""), None
@@ -344,27 +427,26 @@ async def repeat_deletions(tx: Transaction, listed: Sequence[ListedDeletion]) ->
 
     Data is erased even if it is still in use in the restored database, and deferred deletions are recorded again. An
     entry with ``entered_at`` applies only to the contact details recorded at that time. Any other entry is applied only
-    once. Returns the number of locations erased.
+    once. Returns the number of records erased.
     """
-    dated = [deletion for deletion in listed if deletion.entered_at]
-    recorded_at = await contacts_entered_at(tx, [deletion.id for deletion in dated])
-    matching = [
-        deletion
-        for deletion in dated
-        if recorded_at.get(_place_of(deletion)) == deletion.entered_at
-    ]
-    undated = [deletion for deletion in listed if not deletion.entered_at]
+    recorded_at = await contacts_entered_at(
+        tx, [deletion.id for deletion in listed if deletion.entered_at]
+    )
+    already_deleted = set(await list_deletions(tx))
 
-    # A promised deletion is a deferred one: the data stays for as long as it must be retained.
-    missing = {_place_of(deletion) for deletion in undated if not deletion.is_promised}
-    missing -= set(await list_deletions(tx))
-    missing |= {_place_of(deletion) for deletion in matching if not deletion.is_promised}
+    missing = set()
+    deferred = set()
+    for deletion in listed:
+        for place in DataLocation(
+            deletion.kind, deletion.id, deletion.version, deletion.field
+        ).parts:
+            if deletion.entered_at and recorded_at.get(place) != deletion.entered_at:
+                continue
+            if deletion.is_promised:  # The data stays for as long as it must be retained.
+                deferred.add(place)
+            elif deletion.entered_at or place not in already_deleted:
+                missing.add(place)
+
     await erase_locations(tx, sorted(missing))
-
-    deferred = [_place_of(deletion) for deletion in (*undated, *matching) if deletion.is_promised]
-    await record_deletions(tx, deferred, waiting=True)
-    return len(missing)
-
-
-def _place_of(listed: ListedDeletion) -> DataLocation:
-    return DataLocation(listed.kind, listed.id, listed.version)
+    await record_deletions(tx, sorted(deferred), waiting=True)
+    return len({place.record for place in missing})

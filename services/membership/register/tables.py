@@ -165,6 +165,7 @@ particulars = Table(
     Column("is_name_correction", Boolean, nullable=False, server_default=text("false")),
     search_column("searched_names", *NAMES),
     search_column("searched_contacts", "legal_representative", "contact_email", "contact_phone"),
+    Column("contact_person", Text),
     comment="valid_until: the day from which the next row is valid; null for the latest row",
 )
 index_names(particulars)

@@ -3,7 +3,7 @@
 from datetime import date, datetime
 
 from services.portal.client.endpoints import Endpoints, non_empty_fields
-from services.portal.client.models import Listing, Model, Named, Record, Service
+from services.portal.client.models import Items, Listing, Model, Named, Record, Service
 
 
 class PersonalDataRecord(Named):
@@ -18,6 +18,7 @@ class PersonalDataRecord(Named):
     kept_because: str | None
     kept_until: date | None
     explanation: dict[str, str] | None
+    fields: list[str] = []
 
 
 class PersonalData(Model):
@@ -40,6 +41,20 @@ class DeletionRequest(Record):
     reasons: str | None
     places: list[PersonalDataRecord]
 
+    @property
+    def awaits_choice(self) -> bool:
+        """Whether a registrar has yet to choose the person at a shared mailbox."""
+        return any(place.kept_because == "person_unknown" for place in self.places)
+
+
+class ContactPerson(Model):
+    """A person who has used the mailbox of a deletion request."""
+
+    id: str
+    name: str | None
+    phones: list[str]
+    is_chosen: bool
+
 
 class PersonalDataApi(Endpoints):
     async def own(self, service: Service) -> PersonalData:
@@ -54,6 +69,12 @@ class PersonalDataApi(Endpoints):
     async def submit(self, email: str, account: str) -> DeletionRequest:
         body = non_empty_fields(person_email=email, person_account=account)
         return await self._send("POST", DeletionRequest, "deletion-requests", body=body)
+
+    async def people(self, id: str) -> Items[ContactPerson]:
+        return await self._get(Items[ContactPerson], "deletion-requests", id, "people")
+
+    async def choose_people(self, id: str, people: list[str]) -> None:
+        await self._request("POST", "deletion-requests", id, "person", body={"people": people})
 
     async def delete(self, id: str) -> None:
         await self._request("POST", "deletion-requests", id, "deletion")

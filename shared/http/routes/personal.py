@@ -46,6 +46,12 @@ class PlaceOut(View):
         Mapping[str, str] | None,
         Field(description="Why and for how long the data is retained, keyed by language."),
     ]
+    fields: Annotated[
+        Sequence[str],
+        Field(
+            description="For the place `contact`: which of `contact_person`, `contact_email` and `contact_phone` are meant. It stays when an answer's `data` is emptied."
+        ),
+    ] = ()
 
     @classmethod
     def of(cls, finding: PersonalDataFinding, url: str) -> "PlaceOut":
@@ -60,6 +66,7 @@ class PlaceOut(View):
             kept_because=finding.kept_because,
             kept_until=finding.kept_until,
             explanation={"zh": explanation.zh, "en": explanation.en} if explanation else None,
+            fields=finding.fields,
         )
 
 
@@ -79,6 +86,7 @@ class PersonalDataOut(View):
                     "kept_because": None,
                     "kept_until": None,
                     "explanation": None,
+                    "fields": [],
                 }
             ],
         }

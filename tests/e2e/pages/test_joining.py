@@ -253,6 +253,23 @@ async def delete_personal_data(they: CoveringVisitor, office: Scenario) -> None:
     await they.keep_snapshot("answered")
 
 
+async def choose_a_person_at_a_shared_mailbox(they: CoveringVisitor, office: Scenario) -> None:
+    address = "office@shared.example"
+    registrar = office.as_("registrar", Role.REGISTRAR)
+    for name, phone in (("杨柳", "13800000015"), ("秦朗", "13911112222")):
+        contact = {"contact_person": name, "contact_email": address, "contact_phone": phone}
+        path = f"/v1/members/{office.units[0]}"
+        await registrar.request("PATCH", path, contact, headers={"If-Match": "*"}, expect=200)
+
+    await they.become("registrar")
+    await they.open("/deletion-requests")
+    await they.do("Record a request", {"person_email": address})
+    await they.keep_snapshot("shared")
+    await they.do("Choose the person", {"people": "杨柳"})
+    await they.sees("13800000015")
+    await they.keep_snapshot("chosen")
+
+
 SAME_FOR_EVERYBODY = "Anybody who is signed in gets the same form, which another role sends."
 EXEMPT = {
     "member /applications/new": SAME_FOR_EVERYBODY,
@@ -278,3 +295,4 @@ async def test_organizations_join_and_people_control_their_data(
         await apply_in_vain(they, office)
         await choose_an_organization(they, await import_members(they))
         await delete_personal_data(they, office)
+        await choose_a_person_at_a_shared_mailbox(they, office)

@@ -5,6 +5,8 @@ from random import Random
 
 import pytest
 
+from deploy.backups.deletion_list import Deletion
+from deploy.backups.deletions import export_deletions, repeat
 from deploy.service_definitions import services
 from shared.db.files import CHUNK_BYTES
 from tests.support.conversions import OldDatabase, database_of_0_7_0
@@ -106,3 +108,87 @@ async def test_a_former_member_loses_only_a_rejected_name(old, status, name):
 
     names = await old.rows("SELECT legal_name_zh FROM particulars ORDER BY entered_version")
     assert names == [("原名",), (name,)]
+
+
+NAME_CONTACT = (
+    "INSERT INTO extras (member_id, name, text, by_unit) VALUES ($1, 'contact_person', $2, false)"
+)
+INVITE_CONTACT = """
+INSERT INTO mandates (id, member_id, period_id, kind, subject, name, scopes, valid_from, is_contact)
+VALUES ('rep_1', $1, 'per_1', 'entrusted', 'issuer office@unit.example', $2, '{circulars}', '2026-01-15', true)
+"""
+CONTACTS = (
+    "SELECT contact_person, contact_email, contact_phone FROM particulars ORDER BY entered_version"
+)
+MAILBOX = "office@unit.example"
+
+
+async def contact_persons(old: OldDatabase) -> list[str | None]:
+    return [person for person, _, _ in await old.rows(CONTACTS)]
+
+
+async def test_the_present_contact_person_gets_only_the_versions_with_the_present_details(old):
+    await add_member(old)
+    for month, phone in ((1, "1111"), (2, "2222"), (3, "2222")):
+        await add_details(old, month, email=MAILBOX, phone=phone)
+    await old.execute(NAME_CONTACT, MEMBER, "秦朗")
+
+    await old.upgrade()
+
+    assert await contact_persons(old) == [None, "秦朗", "秦朗"]
+
+
+@pytest.mark.parametrize(("on_mandate", "first"), [("杨柳", "杨柳"), (MAILBOX, None)])
+async def test_an_earlier_contact_person_is_taken_from_the_invitation(old, on_mandate, first):
+    await add_member(old)
+    for month, phone in ((1, "1111"), (2, "2222")):
+        await add_details(old, month, email=MAILBOX, phone=phone)
+    await old.execute(INVITE_CONTACT, MEMBER, on_mandate)
+    await old.execute(NAME_CONTACT, MEMBER, "秦朗")
+
+    await old.upgrade()
+
+    assert await contact_persons(old) == [first, "秦朗"]
+
+
+async def test_a_former_members_contact_person_gets_the_version_with_which_it_left(old):
+    await add_member(old, has_left=True)
+    for month, phone in ((1, "1111"), (2, "2222")):
+        await add_details(old, month, email=MAILBOX, phone=phone)
+    await old.execute(NAME_CONTACT, MEMBER, "卫红")
+
+    await old.upgrade()
+
+    assert await contact_persons(old) == [None, "卫红"]
+
+
+async def test_a_promised_deletion_of_contact_details_covers_all_three_fields(old):
+    await old.execute(
+        "INSERT INTO deletions VALUES ('contact', $1, 1, NULL), ('mandate', 'rep_1', 0, NULL)",
+        MEMBER,
+    )
+
+    await old.upgrade()
+
+    promised = await old.rows("SELECT field FROM deletions WHERE deleted_at IS NULL ORDER BY field")
+    assert promised == [("",), ("contact_email",), ("contact_person",), ("contact_phone",)]
+
+
+async def test_a_deletion_that_0_7_0_listed_is_repeated_on_its_restored_backup(old):
+    await add_member(old)
+    await add_details(old, 1)
+    await add_details(old, 2, email="new@unit.example", phone="2222")
+    await old.execute("INSERT INTO deletions VALUES ('contact', $1, 1, now())", MEMBER)
+    (line,) = await export_deletions([old.service])
+    await old.execute(f"""
+        DELETE FROM deletions;
+        UPDATE particulars SET contact_email = '{MAILBOX}', contact_phone = '1111' WHERE entered_version = 1
+    """)
+    await old.execute(INVITE_CONTACT, MEMBER, "周杰")
+    await old.execute(NAME_CONTACT, MEMBER, "周杰")
+    await old.upgrade()
+
+    await repeat([old.service], [Deletion.model_validate_json(line)])
+
+    assert await old.rows(CONTACTS) == [(None, "", None), ("周杰", "new@unit.example", "2222")]
+    assert await old.rows("SELECT text FROM extras") == [("周杰",)]

@@ -37,6 +37,7 @@ CONVERSIONS = (
     # Membership
     Conversion("application_documents", ("content",)),  # moved to application_chunks
     Conversion("register_head", ("revision",)),
+    Conversion("deletions", where="kind = 'contact'"),  # a row for each field
     # Cases
     Conversion("further_postings"),  # moved to postings
     Conversion(

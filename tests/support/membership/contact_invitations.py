@@ -49,10 +49,10 @@ async def imported_contacts(
     """Import a member for each contact person's name, address and phone number."""
     units = [office.unit() for _ in contacts]
     rows = "".join(
-        ",".join((unit.name, unit.identifier, *contact)) + "\n"
+        ",".join((unit.name, unit.identifier, "2014-08-21", *contact)) + "\n"
         for unit, contact in zip(units, contacts, strict=True)
     )
-    file = f"单位名称,统一社会信用代码,联系人,联系邮箱,联系电话\n{rows}".encode()
+    file = f"单位名称,统一社会信用代码,入会日期,联系人,联系邮箱,联系电话\n{rows}".encode()
     await office.import_file(file, query="&with_extras=true")
 
     ids = {row["identifier"]: row["id"] for row in await office.public.list_all("/v1/members")}

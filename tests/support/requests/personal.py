@@ -29,6 +29,14 @@ async def read_deletion_request(world: World) -> Request:
     return get(await a_deletion_request(world), Who.REGISTRAR)
 
 
+async def list_request_people(world: World) -> Request:
+    return get(f"{await a_deletion_request(world)}/people", Who.REGISTRAR)
+
+
+async def choose_request_person(world: World) -> Request:
+    return post(f"{await a_deletion_request(world)}/person", Who.REGISTRAR, {"people": []})
+
+
 async def delete_personal_data(world: World) -> Request:
     return post(f"{await a_deletion_request(world)}/deletion", Who.REGISTRAR)
 
@@ -43,6 +51,8 @@ PERSONAL_REQUESTS = (
     request_deletion,
     list_deletion_requests,
     read_deletion_request,
+    list_request_people,
+    choose_request_person,
     delete_personal_data,
     close_deletion_request,
 )

@@ -9,7 +9,8 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 
-from services.membership.personal_data.domain import (
+from services.membership.personal_data.domain.held import (
+    CONTACT_FIELDS,
     CONTACT_PART,
     ENTRUSTED_PART,
     WHOLE_APPLICATION,
@@ -128,47 +129,59 @@ async def erase_invitations(tx: Transaction, ids: Sequence[str]) -> set[str]:
     return _removed_values(rows)
 
 
+_ERASE_CONTACTS = """
+    WITH places AS (
+        SELECT id, version, array_agg(field) AS fields
+        FROM unnest(CAST(:ids AS text[]), CAST(:versions AS integer[]), CAST(:fields AS text[])) AS place (id, version, field)
+        GROUP BY id, version
+    ), old AS (
+        SELECT member_id, entered_version, 'contact_email' = ANY (fields) AS has_email,
+               CASE WHEN 'contact_person' = ANY (fields) THEN contact_person END AS person,
+               CASE WHEN 'contact_email' = ANY (fields) THEN contact_email END AS email,
+               CASE WHEN 'contact_phone' = ANY (fields) THEN contact_phone END AS phone,
+               coalesce(valid_until > (
+                   SELECT CASE WHEN every(ended_on IS NOT NULL) THEN max(ended_on) ELSE :today END
+                   FROM periods WHERE member_id = p.member_id), true) AS is_last
+        FROM particulars AS p JOIN places ON p.member_id = places.id AND p.entered_version = places.version
+    ), shown AS (
+        DELETE FROM extras AS e USING old
+        WHERE e.member_id = old.member_id AND e.name = 'contact_person' AND e.text = person AND (
+            is_last OR NOT EXISTS (SELECT FROM periods WHERE member_id = e.member_id AND ending_id IS NULL))
+    ), changed AS (
+        UPDATE members SET version = version + 1
+        WHERE id IN (SELECT member_id FROM old WHERE concat(person, email, phone) <> '')
+    )
+    UPDATE particulars AS p
+    SET contact_person = nullif(contact_person, person), contact_phone = nullif(contact_phone, phone),
+        contact_email = CASE WHEN has_email THEN '' ELSE contact_email END,
+        email_refused = email_refused AND NOT has_email
+    FROM old WHERE p.member_id = old.member_id AND p.entered_version = old.entered_version
+    RETURNING p.member_id, email, is_last AND has_email AS was_last_address, ARRAY[person, email, phone] AS removed
+    """
+
+
 async def erase_contacts(
     tx: Transaction, places: Sequence[DataLocation]
 ) -> tuple[set[str], set[str]]:
-    """Erase the given versions of members' contact details, and copies of the addresses in their extra fields.
+    """Erase the given fields of members' contact details, and copies of the addresses in their extra fields.
 
-    Erasing a member's latest version also deletes its contact person.
+    Erasing the name in a member's latest version also deletes the contact person on its page.
 
-    Returns a tuple of the removed e-mail addresses and phone numbers, and the ids of the members whose latest contact
-    details were erased.
+    Returns a tuple of the removed values, and the ids of the members whose latest address was erased.
     """
+    parts = [part for place in places for part in place.parts]
     rows = await tx.rows(
-        """
-        WITH old AS (
-            SELECT p.*, coalesce(valid_until > (
-                SELECT CASE WHEN every(ended_on IS NOT NULL) THEN max(ended_on) ELSE :today END
-                FROM periods WHERE member_id = p.member_id), true) AS is_last
-            FROM particulars AS p JOIN unnest(CAST(:ids AS text[]), CAST(:versions AS integer[])) AS place (id, version)
-                 ON p.member_id = place.id AND p.entered_version = place.version
-        ), noted AS (
-            DELETE FROM extras AS e USING old WHERE e.member_id = old.member_id AND is_last AND e.name = 'contact_person'
-        ), changed AS (
-            UPDATE members SET version = version + 1 WHERE id IN (SELECT member_id FROM old WHERE contact_email <> '')
-        )
-        UPDATE particulars AS p SET contact_email = '', contact_phone = NULL, email_refused = false
-        FROM old WHERE p.member_id = old.member_id AND p.entered_version = old.entered_version
-        RETURNING p.member_id, is_last, ARRAY[old.contact_email, old.contact_phone] AS removed
-        """,
-        ids=[place.id for place in places],
-        versions=[place.version for place in places],
+        _ERASE_CONTACTS,
+        ids=[part.id for part in parts],
+        versions=[part.version for part in parts],
+        fields=[part.field for part in parts],
         today=tx.today,
     )
 
-    erased_addresses = set()
-    for row in rows:
-        address, _phone = row.removed
-        if address:
-            erased_addresses.add((row.member_id, address))
-    for member_id, address in erased_addresses:
+    for member_id, address in {(row.member_id, row.email) for row in rows if row.email}:
         await _remove_from_extras(tx, member_id, address)
 
-    return _removed_values(rows), {row.member_id for row in rows if row.is_last}
+    return _removed_values(rows), {row.member_id for row in rows if row.was_last_address}
 
 
 async def _remove_from_extras(tx: Transaction, member_id: str, address: str) -> None:
@@ -311,30 +324,31 @@ async def list_deletions(db: Reader, *, waiting: bool = False) -> list[DataLocat
     """
     rows = await db.rows(
         """
-        SELECT kind, id, version FROM deletions WHERE (deleted_at IS NULL) = :waiting
-        ORDER BY deleted_at, kind, id, version
+        SELECT kind, id, version, field FROM deletions WHERE (deleted_at IS NULL) = :waiting
+        ORDER BY deleted_at, kind, id, version, field
         """,
         waiting=waiting,
     )
-    return [DataLocation(PlaceKind(row.kind), row.id, row.version) for row in rows]
+    return [DataLocation(PlaceKind(row.kind), row.id, row.version, row.field) for row in rows]
 
 
 async def contacts_entered_at(
     db: Reader, member_ids: Sequence[str]
 ) -> dict[DataLocation, datetime]:
-    """Return the time at which each version of these members' contact details was recorded, omitting erased
-    versions.
-    """
+    """Return the time at which each field of these members' contact details was recorded, omitting empty ones."""
     rows = await db.rows(
         """
-        SELECT p.member_id, c.version, c.recorded_at
+        SELECT p.member_id, c.version, c.recorded_at, contact_person, contact_email, contact_phone
         FROM particulars AS p JOIN register_changes AS c ON c.version = p.entered_version
-        WHERE p.member_id = ANY (:ids) AND (contact_email <> '' OR contact_phone IS NOT NULL)
+        WHERE p.member_id = ANY (:ids)
         """,
         ids=member_ids,
     )
     return {
-        DataLocation(PlaceKind.CONTACT, row.member_id, row.version): row.recorded_at for row in rows
+        DataLocation(PlaceKind.CONTACT, row.member_id, row.version, field): row.recorded_at
+        for row in rows
+        for field in CONTACT_FIELDS
+        if getattr(row, field)
     }
 
 
@@ -347,13 +361,14 @@ async def record_deletions(
     """
     await tx.run(
         """
-        INSERT INTO deletions AS d (kind, id, version, deleted_at)
+        INSERT INTO deletions AS d (kind, id, version, field, deleted_at)
         SELECT DISTINCT *, CAST(:at AS timestamptz)
-        FROM unnest(CAST(:kinds AS text[]), CAST(:ids AS text[]), CAST(:versions AS integer[]))
-        ON CONFLICT (kind, id, version) DO UPDATE SET deleted_at = coalesce(d.deleted_at, excluded.deleted_at)
+        FROM unnest(CAST(:kinds AS text[]), CAST(:ids AS text[]), CAST(:versions AS integer[]), CAST(:fields AS text[]))
+        ON CONFLICT (kind, id, version, field) DO UPDATE SET deleted_at = coalesce(d.deleted_at, excluded.deleted_at)
         """,
         kinds=[place.kind.value for place in places],
         ids=[place.id for place in places],
         versions=[place.version for place in places],
+        fields=[place.field for place in places],
         at=None if waiting else tx.now,
     )

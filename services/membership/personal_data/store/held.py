@@ -6,22 +6,24 @@ They select ``_COLUMNS``, and read the person from ``asked``. ``over_at`` is the
 import json
 from collections.abc import Sequence
 
-from services.membership.personal_data.domain import (
+from services.membership.personal_data.domain.contacts import with_contacts
+from services.membership.personal_data.domain.held import (
     CONTACT_PART,
     ENTRUSTED_PART,
     WHOLE_APPLICATION,
     DataLocation,
     HeldData,
 )
+from services.membership.personal_data.store.contacts import find_contact_versions
 from services.membership.personal_data.store.erasure import is_not_erased
 from services.membership.personal_data.tables import open_matters
-from services.membership.register.store.periods import details_annulled_at, is_real, retained_from
+from services.membership.register.store.periods import retained_from
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Subject
 from shared.kernel.personal import PersonalDataFinding, PlaceKind
 from shared.stores.personal_data.finding import findings_from_rows, person_params, with_audit_log
 
-_COLUMNS = "kind, id, version, member_id, unit, is_last, over_at, found, is_basis"
+_COLUMNS = "kind, id, version, member_id, unit, is_contact_mandate, over_at, found, is_basis"
 
 _APPLICATIONS = f"""
     SELECT 'application', a.id, part, NULL, a.particulars, false,
@@ -58,7 +60,7 @@ requests, but not from retention periods, which are the association's own decisi
 """
 
 _MANDATES = f"""
-    SELECT 'mandate', m.id, 0, m.member_id, NULL, false,
+    SELECT 'mandate', m.id, 0, m.member_id, NULL, is_contact AND lower(name) <> lower(sub),
            least(valid_until, removed_at, {retained_from("p")}), jsonb_build_object('name', name), false
     FROM asked, mandates AS m JOIN periods AS p ON p.id = m.period_id
     WHERE kind = 'entrusted' AND name <> '' AND (is_all OR m.subject = asked.subject)
@@ -74,41 +76,15 @@ _INVITATIONS = f"""
                                       AND m.name = invitation ->> 'name' AND used_at IS NOT NULL))
 """  # noqa: S608 - only constants are inserted
 
-_CONTACTS = f"""
-    SELECT 'contact', p.member_id, entered_version, p.member_id, NULL, is_present AND left_at IS NOT NULL,
-           CASE WHEN used_until IS NOT NULL THEN greatest(used_until, {details_annulled_at("p")}) END,
-           jsonb_build_object('contact_email', contact_email, 'contact_phone', contact_phone), false
-    FROM asked, particulars AS p JOIN (
-        SELECT member_id, CASE WHEN every(ended_at IS NOT NULL) THEN coalesce(
-            max(ended_at) FILTER (WHERE {is_real("periods")}), max({retained_from("periods")})) END AS left_at
-        FROM periods GROUP BY member_id
-    ) AS units USING (member_id), LATERAL (SELECT EXISTS (
-        SELECT FROM particulars AS same
-        WHERE same.member_id = p.member_id AND lower(same.contact_email) = lower(p.contact_email)
-          AND coalesce(same.valid_until > CAST(timezone(:zone, least(now, left_at)) AS date), true)
-    ) OR left_at IS NOT NULL AND lower(p.contact_email) IN (
-        SELECT lower(own.contact_email) FROM particulars AS own
-        WHERE own.member_id = p.member_id AND own.valid_from <= CAST(timezone(:zone, left_at) AS date)
-          AND NOT own.is_pending AND {details_annulled_at("own")} IS NULL
-        ORDER BY own.valid_from DESC, own.entered_version DESC LIMIT 1
-    ) AS is_present) AS present, LATERAL (
-        SELECT CASE WHEN is_present THEN left_at ELSE timezone(:zone, CAST(valid_until AS timestamp)) END AS used_until
-    ) AS used
-    WHERE (contact_email <> '' OR contact_phone IS NOT NULL) AND (is_all OR lower(contact_email) = address)
-"""  # noqa: S608 - only constants are inserted
-"""``is_present`` is true if the address is the unit's current one, or was when the unit left, even if an annulled
-entry replaced it on that day.
-"""
-
 _HELD = f"""
     WITH asked AS (
         SELECT CAST(:subject AS text) AS subject, lower(CAST(:address AS text)) AS address,
                CAST(:issuer AS text) AS issuer, CAST(:sub AS text) AS sub, CAST(:all AS boolean) AS is_all,
                coalesce(CAST(:now AS timestamptz), procedure_now()) AS now
     ), held ({_COLUMNS}) AS (
-        {_APPLICATIONS} UNION ALL {_MANDATES} UNION ALL {_INVITATIONS} UNION ALL {_CONTACTS}
+        {_APPLICATIONS} UNION ALL {_MANDATES} UNION ALL {_INVITATIONS}
     )
-    SELECT kind, id, version, member_id, is_last, is_basis, CAST(jsonb_strip_nulls(found) AS text) AS found,
+    SELECT kind, id, version, member_id, is_contact_mandate, is_basis, CAST(jsonb_strip_nulls(found) AS text) AS found,
            CASE WHEN over_at <= now THEN CAST(timezone(:zone, over_at) AS date) END AS over_on,
            coalesce(unit ->> 'legal_name_zh', legal_name_zh) AS unit_zh,
            coalesce(unit ->> 'legal_name_en', legal_name_en) AS unit_en,
@@ -121,10 +97,10 @@ _HELD = f"""
 """  # noqa: S608 - only constants are inserted
 
 
-async def find_held_data(
+async def find_records(
     db: Reader, subject: Subject | None = None, address: str | None = None
 ) -> list[HeldData]:
-    """Return the stored personal data that can eventually be deleted, for an account or e-mail address.
+    """Return the applications, mandates and invitations with the data of an account or e-mail address.
 
     If both are None, the data of all people is returned. For a single person, an application includes only that
     person's own data, unless they submitted it.
@@ -145,12 +121,18 @@ async def find_held_data(
             unit_en=row.unit_en,
             values=json.loads(row.found),
             over_on=row.over_on,  # when the data went out of use
-            is_last=row.is_last,  # a former member's last contact details
+            member_id=row.member_id,
+            is_contact_mandate=bool(row.is_contact_mandate),
             is_basis=row.is_basis,  # the application through which a current member joined
             has_open_matter=row.has_open_matter,
         )
         for row in rows
     ]
+
+
+async def find_held_data(db: Reader) -> list[HeldData]:
+    """Return the stored personal data of all people that can eventually be deleted."""
+    return with_contacts(await find_records(db), await find_contact_versions(db))
 
 
 _PERMANENT_DATA = with_audit_log("""

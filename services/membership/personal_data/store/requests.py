@@ -4,10 +4,7 @@ from typing import Any
 
 from sqlalchemy import Boolean, bindparam, or_, select
 
-from services.membership.personal_data.domain import (
-    DeletionRequest,
-    RequestStatus,
-)
+from services.membership.personal_data.domain.requests import DeletionRequest, RequestStatus
 from services.membership.personal_data.tables import deletion_requests
 from services.membership.register.store.rows import row_or_404
 from shared.db.pagination import paginated

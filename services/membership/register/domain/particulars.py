@@ -70,6 +70,8 @@ class Particulars:
     - ``sectors``: the sorted keys of the unit's industry sectors (Art. 2), as listed in the rulebook.
     - ``group``: the corporate group that the unit has disclosed. Affiliated units are separate members.
     - ``unreachable``: an informational flag, which has no effect on the membership.
+    - ``contact_person``: who was behind the contact address and phone number, so that each person's data can be found.
+      The member's page shows the extra field of that name, which has no history.
     """
 
     legal_name_zh: str
@@ -80,6 +82,7 @@ class Particulars:
     contact_phone: str | None = None
     group: str | None = None
     unreachable: bool = False
+    contact_person: str | None = None
 
     @classmethod
     def checked(
@@ -93,6 +96,7 @@ class Particulars:
         contact_phone: str | None = None,
         group: str | None = None,
         unreachable: bool = False,
+        contact_person: str | None = None,
         may_lack: Collection[str] = (),
     ) -> "Particulars":
         """Validate and normalize a unit's details. Raises ``ParticularsNotValid``, listing all errors.
@@ -126,6 +130,7 @@ class Particulars:
             contact_phone=normalize_phone(contact_phone) if contact_phone else None,
             group=normalize_name(group) if group else None,
             unreachable=unreachable,
+            contact_person=contact_person or None,
         )
 
 
@@ -162,7 +167,7 @@ CHANGE_CATEGORIES: Mapping[str, Sequence[str]] = {
     "sectors": ("sectors",),
     "group": ("group",),
     "legal_representative": ("legal_representative",),
-    "contact": ("contact_email", "contact_phone"),
+    "contact": ("contact_person", "contact_email", "contact_phone"),
 }
 """Maps each category of change that a unit is notified about to the fields that it covers."""
 

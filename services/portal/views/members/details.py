@@ -31,7 +31,8 @@ EXTRAS = ActionTexts(
     _l("Edit the office’s notes"),
     _l(
         "None of this is public. The member sees its contact person, postal address and position, but not the "
-        "rest. Text that you replace or clear is deleted for good."
+        "rest. Text that you replace or clear is deleted for good, except that an earlier contact person is stored "
+        "with their address and phone number."
     ),
     _l("The notes have been saved."),
     button=_l("Save"),

@@ -27,6 +27,7 @@ _LABELS = {
     "change_officer": _lp("activity", "Edited a staff member"),
     "dismiss_officer": _lp("activity", "Removed a staff member"),
     "report_officer_code": _lp("activity", "Changed the sign-in security of a staff member"),
+    "choose_request_person": _lp("activity", "Chose the person of a deletion request"),
     "delete_personal_data": _lp("activity", "Deleted personal data"),
     # Cases and disputes, by operation id or by the action in the history of a matter
     "filing file_dispute file_report file_assessment tip": _lp(

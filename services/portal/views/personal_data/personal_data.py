@@ -11,7 +11,7 @@ from services.portal.client.personal_data import DeletionRequest, PersonalDataRe
 from services.portal.views.joining.files import heading
 from services.portal.views.personal_data.places import place_entries
 from services.portal.views.personal_data.workbook import places_workbook
-from services.portal.web.fields import RadioField, TextAreaField, TextField
+from services.portal.web.fields import CheckboxesField, Option, RadioField, TextAreaField, TextField
 from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, pgettext
 from services.portal.web.page import Back, Page, PublicPage
@@ -31,6 +31,15 @@ NEW = ActionTexts(
     ),
     _l("The request has been submitted. The answer will appear on this page."),
     button=_l("Submit the request"),
+)
+PERSON = ActionTexts(
+    _l("Choose the person"),
+    _l(
+        "Several contact persons have used this mailbox. The request shows and deletes only the data of the person "
+        "whom you choose. Do not pass this page on."
+    ),
+    _l("The request now shows this person’s data."),
+    button=_l("Save"),
 )
 DELETION = ActionTexts(
     _l("Delete and answer"),
@@ -81,6 +90,16 @@ class RegistrarRequestForm(Form):
         _l("The user name with which they sign in. Enter this, the e-mail address, or both."),
         required=False,
         when=("whose", "other"),
+    )
+
+
+class PersonChoiceForm(Form):
+    people = CheckboxesField(
+        _l("Whose data is it?"),
+        _l(
+            "Tick several if one person is listed more than once, or none if the person is not listed."
+        ),
+        required=False,
     )
 
 
@@ -161,7 +180,7 @@ async def request_page(page: PublicPage, id: str) -> Response:
         request=request,
         stages=_stages_of(request),
         entries=place_entries(request.places, page.formats),
-        actions={"deletion": DELETION, "closing": _closing_action(page, request)},
+        actions={"person": PERSON, "deletion": DELETION, "closing": _closing_action(page, request)},
     )
 
 
@@ -173,10 +192,35 @@ async def request_as_workbook(page: PublicPage, id: str) -> Response:
     return await _download_places(page, request.places, outcome)
 
 
+@router.api_route("/deletion-requests/{id}/person", methods=FORM)
+async def choose_person(page: PublicPage, id: str) -> Response:
+    """Show or handle the form on which a registrar chooses among the contact persons at a shared mailbox."""
+    request = await page.api.personal_data.request(id)
+    page.require("registrar")
+    people = (await page.api.personal_data.people(id)).items
+
+    chosen = [person.id for person in people if person.is_chosen]
+    form = await page.form(PersonChoiceForm, request, "person", people=chosen)
+    form.people.choices = {
+        person.id: Option(person.name or _("Name not recorded"), _(", ").join(person.phones))
+        for person in people
+    }
+
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.personal_data.choose_people(id, form.people.value)
+            return page.redirect(f"deletion-requests/{id}", PERSON.done)
+
+    return await page.render_form(form, PERSON, _back_to(request))
+
+
 @router.api_route("/deletion-requests/{id}/deletion", methods=FORM)
 async def delete_data(page: PublicPage, id: str) -> Response:
     """Confirm and carry out a deletion request. The form lists the personal data that need not be retained."""
     request = await page.api.personal_data.request(id)
+    if request.awaits_choice:
+        return page.redirect(f"deletion-requests/{id}/person")
+
     form = await page.form(Form, request, "deletion")
 
     if await form.is_valid():

@@ -20,7 +20,7 @@ PLACES = {
     "act": _l("Actions taken with this account"),
     "application": _l("Personal data in an application"),
     "backup": _l("Backups"),
-    "contact": _l("An organization’s contact e-mail and phone number"),
+    "contact": _l("An organization’s contact details"),
     "elsewhere": _l("Actions in cases and ballots, and messages received"),
     "founding": _l("The list of founding members"),
     "free_text": _l(
@@ -44,6 +44,7 @@ FIELDS = {
     "at": _lp("personal data", "Time"),
     "capacity": _lp("personal data", "Role"),
     "contact_email": _lp("personal data", "Contact e-mail"),
+    "contact_person": _lp("personal data", "Contact person"),
     "contact_phone": _lp("personal data", "Contact phone"),
     "documents": _lp("personal data", "Documents"),
     "email": _lp("personal data", "E-mail"),
@@ -107,6 +108,9 @@ def entry_of(place: PersonalDataRecord, formats: Formats) -> PlaceEntry:
         for name, text in place.data.items()
     ]
     title = PLACES.get(place.place, place.place)
+    if place.fields and not values:
+        fields = _(", ").join(str(FIELDS.get(name, name)) for name in place.fields)
+        title = _("%(label)s: %(value)s", label=title, value=fields)
     return PlaceEntry(title, place.name, values, _retention(place, formats))
 
 
@@ -122,7 +126,7 @@ def distinct(places: Sequence[PersonalDataRecord]) -> list[PersonalDataRecord]:
 
 
 def _description(place: PersonalDataRecord) -> tuple[object, ...]:
-    return place.place, place.legal_name_zh, place.kept_because, place.kept_until
+    return place.place, place.legal_name_zh, place.kept_because, place.kept_until, *place.fields
 
 
 def _retention(place: PersonalDataRecord, formats: Formats) -> str:

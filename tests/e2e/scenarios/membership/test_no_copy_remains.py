@@ -23,7 +23,12 @@ from tests.support.requests.mistake import REFUSAL
 from tests.support.requests.world import a_circular, a_mandate, application_fields
 from tests.support.scenario import Scenario, scenario_of
 from tests.support.scenarios.house_rules import rule_change
-from tests.support.scenarios.personal_data import LONG_AGO, office, request_deletion
+from tests.support.scenarios.personal_data import (
+    ACCOUNT_COLUMNS,
+    LONG_AGO,
+    office,
+    request_deletion,
+)
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
@@ -175,6 +180,116 @@ async def test_deletion_leaves_no_copy_of_a_former_contact(office: DeletionOffic
     await office.delete(await request_deletion(person, person_email=contact["email"]))
 
     assert await contact.found(office) == {}
+
+
+CONTACT_COLUMNS = {
+    "contact_person": "联系人",
+    "contact_email": "联系邮箱",
+    "contact_phone": "联系电话",
+}
+
+
+async def import_row(office: DeletionOffice, row: Mapping[str, str], query: str = "") -> str:
+    """Import a list with one row, and return the path of its member."""
+    file = f"{','.join(row)}\n{','.join(row.values())}\n".encode()
+    sent = {"content": file, "headers": {"Content-Type": "text/csv", **idempotency_header()}}
+    registrar = office.first.api
+    job = path_of(await registrar.post(f"/v1/imports?with_extras=true{query}", expect=202, **sent))
+
+    async def is_done() -> bool:
+        return bool((await registrar.get(job))["finished_at"])
+
+    await eventually(is_done)
+    (result,) = await registrar.list_all(f"{job}/rows")
+    assert result["member_id"], result
+    return f"/v1/members/{result['member_id']}"
+
+
+async def import_and_invite(office: DeletionOffice, contact: Markers) -> str:
+    """Import a member with a marker in each contact detail, invite its address, and return the member's path."""
+    row = {"单位名称": f"{token_hex(4)}有限公司", "统一社会信用代码": invented_identifier(RNG)}
+    row["入会日期"] = "2014-08-21"
+    row |= {column: contact[field] for field, column in CONTACT_COLUMNS.items()}
+    unit = await import_row(office, row)
+
+    invitation = {"member_id": unit.rpartition("/")[2]}
+    pending = await office.first.api.post("/v1/member-access/invitations", invitation, 202)
+    await office.second.api.approve(pending)
+    await office.suite.advance(1)
+    return unit
+
+
+async def change_contact(
+    office: DeletionOffice, unit: str, way: str, changes: Mapping[str, str]
+) -> None:
+    registrar = office.first.api
+    if way == "form":
+        await registrar.request("PATCH", unit, changes, headers={"If-Match": "*"}, expect=200)
+    else:
+        row = {"统一社会信用代码": (await registrar.get(unit))["identifier"]}
+        row |= {CONTACT_COLUMNS[field]: text for field, text in changes.items()}
+        await import_row(office, row, "&has_changes=true")
+    await office.suite.advance(1)
+
+
+async def choose_if_shared(office: DeletionOffice, page: str, name: str) -> None:
+    if "Choose the person" in await office.first.text(page):
+        people = (await office.first.api.get(f"/v1{page}/people"))["items"]
+        (chosen,) = (person["id"] for person in people if person["name"] == name)
+        await office.first.complete(f"{page}/person", {"people": chosen})
+
+
+async def assert_the_line_is_true(
+    office: DeletionOffice, unit: str, line: Mapping[str, Any]
+) -> None:
+    """A retained value is on the member's page. A deleted one is nowhere, except that an address stays as an account."""
+    shown = await office.first.text(unit.removeprefix("/v1"))
+    for field, value in line["data"].items():
+        found = await office.first.api.list_all(f"/v1/members?q={value}")
+        if line["kept_because"]:
+            assert value in shown
+        elif field == "contact_email":
+            assert await find_traces(office.urls, value) <= ACCOUNT_COLUMNS
+        else:
+            assert (await find_traces(office.urls, value), found) == (set(), [])
+
+
+@pytest.mark.parametrize(
+    ("way", "steps"),
+    [
+        ("form", [("contact_email",)]),
+        ("import", [("contact_person", "contact_phone")]),
+        ("form", [("contact_email",), ("contact_person", "contact_phone")]),
+        ("import", [tuple(CONTACT_COLUMNS)]),
+    ],
+    ids=["new address", "shared mailbox", "replaced in two steps", "replaced"],
+)
+async def test_each_line_of_the_answer_about_an_imported_contact_is_true(
+    office: DeletionOffice, way: str, steps: list[tuple[str, ...]]
+) -> None:
+    contact, later = Markers(), Markers()
+    unit = await import_and_invite(office, contact)
+    for fields in steps:
+        await change_contact(office, unit, way, {field: later[field] for field in fields})
+    page = await request_deletion(office.first, person_email=contact["contact_email"])
+    await choose_if_shared(office, page, contact["contact_person"])
+    preview = await office.first.api.get(f"/v1{page}")
+
+    await office.delete(page)
+
+    lines = [line for line in preview["places"] if line["place"] in ("contact", "mandate")]
+    deleted = {
+        value for line in lines if not line["kept_because"] for value in line["data"].values()
+    }
+    assert {value for line in lines for value in line["data"].values()} == set(contact.values())
+    assert deleted == {contact[field] for field in later}
+    for line in lines:
+        await assert_the_line_is_true(office, unit, line)
+
+    answer = await office.first.api.get(f"/v1{page}")
+    assert answer["places"] == [line | {"data": {}} for line in preview["places"]]
+    assert not [value for value in later.values() if value in str(preview)]
+    assert (await later.found(office)).keys() == later.keys()
 
 
 async def invite_and_remove(office: DeletionOffice, person: PortalClient, name: str) -> None:

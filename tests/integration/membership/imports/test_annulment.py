@@ -237,7 +237,7 @@ async def reimport_by_mistake(office, unit):
 
 async def held_contacts(office):
     async with office.database.begin() as tx:
-        return [data for data in await find_held_data(tx) if data.place.kind == "contact"]
+        return [data for data in await find_held_data(tx) if data.place.field == "contact_email"]
 
 
 async def assert_contact_details_are_retained_from_the_day_of_leaving(office, left_on):

@@ -14,7 +14,7 @@ from starlette.applications import Starlette
 
 from deploy.demo.caller import if_match
 from deploy.demo.member_list import SECTORS
-from services.membership.personal_data.domain import DataLocation
+from services.membership.personal_data.domain.held import DataLocation
 from services.membership.personal_data.store.erasure import erase_contacts
 from services.portal.app import portal_routes
 from services.portal.sign_in import ACCESS_TOKEN_COOKIE, SignIn

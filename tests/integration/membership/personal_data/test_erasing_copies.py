@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from deploy.demo.caller import if_match, path_of
-from services.membership.personal_data.domain import DataLocation
+from services.membership.personal_data.domain.held import DataLocation
 from services.membership.personal_data.store.erasure import erase_copies
 from services.membership.personal_data.usecases import erase_locations, repeat_deletions
 from shared.contracts.membership import ContactsAnnounced

@@ -4,12 +4,8 @@ from datetime import UTC, date, datetime
 
 import pytest
 
-from services.membership.personal_data.domain import (
-    DataLocation,
-    DeletionRequest,
-    HeldData,
-    RequestAction,
-)
+from services.membership.personal_data.domain.held import DataLocation, HeldData
+from services.membership.personal_data.domain.requests import DeletionRequest, RequestAction
 from shared.kernel.actor import Actor, Issuer, Role, Subject
 from shared.kernel.lifecycle import NotAllowedNow
 from shared.kernel.personal import (
@@ -80,7 +76,11 @@ def test_completed_request_retains_only_the_account_and_only_if_self_submitted(
 ) -> None:
     request = a_request(entered_by)
     assert request.open_to(Actor(PERSON)) == ["closing"]
-    assert request.open_to(Actor(REGISTRAR, frozenset({Role.REGISTRAR}))) == ["deletion", "closing"]
+    assert request.open_to(Actor(REGISTRAR, frozenset({Role.REGISTRAR}))) == [
+        "person",
+        "deletion",
+        "closing",
+    ]
     request.end(
         RequestAction.DELETION,
         NOW,

@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from services.membership.personal_data.domain import (
+from services.membership.personal_data.domain.held import (
     DataLocation,
     HeldData,
     has_retention_periods,
