@@ -106,7 +106,12 @@ async def open_a_case_from(scenario: Scenario, document: dict[str, Any]) -> Any:
 
 async def serve_with(scenario: Scenario, case: dict[str, Any], document: dict[str, Any]) -> None:
     await scenario.do(
-        scenario.officer(1), case, "service", text="请陈述。", documents=as_exhibits(document)
+        scenario.officer(1),
+        case,
+        "service",
+        text="请陈述。",
+        documents=as_exhibits(document),
+        confirmed_disclosures=[document["id"]],
     )
 
 
@@ -338,7 +343,7 @@ async def test_individual_reporter_sees_report_status_and_refusal(suite: Suite) 
     async with association(suite) as scenario:
         report = await scenario.person().post("/v1/reports", tip_about(scenario, C), expect=201)
         assert report["status"] == "open"
-        assert report["allowed_actions"] == ["response"]
+        assert report["allowed_actions"] == ["response", "withdrawal"]
         assert report["deadlines"] == []
 
         await scenario.do(scenario.officer(1), report, "refusal", text="不予立案。")
