@@ -83,6 +83,16 @@
     new: '"rule_changes": [{"key": "holidays.CN", "value": {"days": 0}}], "text": "'
 
 - check: errors
+  changelog: "answers `majority_not_stated`"
+  differences:
+  - POST /v1/* can answer 422 majority_not_stated
+
+- check: errors
+  changelog: "answers `cited_number_unavailable`"
+  differences:
+  - '* can answer 422 cited_number_unavailable'
+
+- check: errors
   changelog: "with `self_authorization`"
   differences:
   - POST /v1/* can answer 403 self_authorization

@@ -1,13 +1,102 @@
-"""Response models for proposal drafts and for the simulation of rule changes on past data."""
+"""Request and response models for proposal drafts and for the simulation of rule changes on past data."""
 
 from datetime import date, datetime
 from typing import Annotated, Any, Literal
 
-from pydantic import Field
+from pydantic import Field, JsonValue
 
-from services.amendments.convention.schemas.parts import ChangeOut, RuleChangeOut, WordingOut
-from services.amendments.convention.schemas.texts import RedlineOut
-from shared.http.responses.views import View, response_example
+from services.amendments.convention.domain.changes import (
+    InsertProvision,
+    ProposalContent,
+    RepealProvision,
+    ReplaceProvision,
+    TextChange,
+)
+from services.amendments.convention.schemas.parts import (
+    ChangeOut,
+    RuleChangeIn,
+    RuleChangeOut,
+    TextIn,
+    WordingOut,
+)
+from services.amendments.convention.schemas.texts import ProvisionId, RedlineOut
+from shared.http.responses.views import View, request_example, response_example
+from shared.http.strict import Body, Int32
+
+_CHANGE: dict[str, JsonValue] = {
+    "kind": "replace",
+    "id": "art_5",
+    "texts": {"zh": "成员单位应当保护用户信息。", "en": None},
+    "parent": None,
+}
+
+
+class UnfinishedChangeIn(Body):
+    """A change to a provision, as in a draft. Its text may still be missing."""
+
+    kind: Literal["replace", "insert", "repeal"]
+    id: ProvisionId
+    texts: TextIn | None = None
+    parent: ProvisionId | None = None
+
+    def change(self) -> TextChange:
+        texts = self.texts.wording() if self.texts else {}
+        if self.kind == "insert":
+            return InsertProvision(self.id, texts, self.parent)
+        return (
+            ReplaceProvision(self.id, texts) if self.kind == "replace" else RepealProvision(self.id)
+        )
+
+
+class RebaseChanges(Body):
+    """The changes of a draft or a proposal, and the version of the convention for which they were written."""
+
+    model_config = request_example({"base_version": 1, "changes": [_CHANGE]})
+
+    base_version: Annotated[Int32, Field(ge=1)]
+    changes: Annotated[list[UnfinishedChangeIn], Field(default_factory=list, max_length=200)]
+    rule_changes: Annotated[list[RuleChangeIn], Field(default_factory=list, max_length=50)]
+
+    def draft(self) -> ProposalContent:
+        return ProposalContent(
+            changes=tuple(change.change() for change in self.changes),
+            rule_changes=tuple(rule.rule() for rule in self.rule_changes),
+            title={},
+            reasons={},
+        )
+
+
+class RebasedChangesOut(View):
+    """Your changes, in the same order, for the latest version of the convention."""
+
+    model_config = response_example(
+        {"base_version": 2, "changes": [_CHANGE], "rule_changes": [], "conflicts": []}
+    )
+
+    base_version: int
+    changes: list[ChangeOut]
+    rule_changes: list[RuleChangeOut]
+    conflicts: Annotated[
+        list[str],
+        Field(
+            description="The provision ids and rule keys that a later amendment has changed too. They have the current wording or value instead of yours. A repeal is returned unchanged."
+        ),
+    ]
+
+
+class EarliestEffectiveDateOut(View):
+    """The earliest effective date that a proposal can specify if it is submitted for a ballot today."""
+
+    model_config = response_example({"earliest_on": "2026-05-18"})
+
+    earliest_on: date
+
+
+class ReferenceOut(View):
+    """The binding text of the provision `source` contains the printed label of the provision `target`."""
+
+    source: str
+    target: str
 
 
 class RuleEffectOut(View):
@@ -95,7 +184,7 @@ class ProposalDraftOut(ListedDraftOut):
     is_outdated: Annotated[
         bool,
         Field(
-            description="True if the convention has changed since the draft was saved. The draft must then be updated to the latest version."
+            description="True if the convention has changed since the draft was saved. It must then be saved again, with its present `base_version`."
         ),
     ]
     proposal_id: Annotated[
@@ -111,3 +200,9 @@ class ProposalDraftOut(ListedDraftOut):
         ),
     ]
     effect: EffectOut | None
+    references_to_repealed: Annotated[
+        tuple[ReferenceOut, ...],
+        Field(
+            description="The references to provisions that the draft repeals. They do not prevent submission."
+        ),
+    ] = ()

@@ -4,14 +4,20 @@ import asyncio
 import secrets
 
 from services.amendments.convention import store as convention
-from services.amendments.convention.domain.changes import ProposalContent
+from services.amendments.convention.domain.changes import BaseVersion, ProposalContent
 from services.amendments.drafts import store
-from services.amendments.drafts.domain import ProposalDraft, normalize_draft
+from services.amendments.drafts.domain import (
+    ProposalDraft,
+    RebasedDraft,
+    normalize_draft,
+    rebase_draft,
+)
 from services.amendments.proposals.domain.entry import Meeting
 from services.amendments.proposals.domain.proposal import Proposal
+from services.amendments.proposals.errors import BaseOutdated
 from services.amendments.proposals.usecases.entries import record_change
 from services.amendments.proposals.usecases.proposals import check_effective_date, submit_proposal
-from shared.db.transaction import Transaction
+from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, subject_of
 from shared.kernel.ids import ID_DIGITS
 from shared.kernel.versions import ExpectedVersions
@@ -22,17 +28,18 @@ async def draft_proposal(
 ) -> str:
     """Store a new proposal draft for the caller's member or for the association's office, and return its id.
 
-    Raises ``BaseOutdated`` or ``ChangesNotApplicable``.
+    Raises the errors of ``_prepare_for_saving``.
     """
     draft_id = _secret_id()
-    content = await _validate_and_normalize(tx, base_version, draft)
+    latest = await convention.get_base(tx)
+    content = await _prepare_for_saving(tx, draft, base_version, latest)
     await store.save_draft(
         tx,
         ProposalDraft(
             id=draft_id,
             written_by=subject_of(actor),
             member_id=actor.member_id,
-            base_version=base_version,
+            base_version=latest.number,
             draft=content,
             updated_at=tx.now,
         ),
@@ -51,14 +58,33 @@ async def change_draft(
 ) -> None:
     """Replace the content of a proposal draft.
 
-    Raises ``DraftSubmitted``, ``BaseOutdated`` or ``ChangesNotApplicable``.
+    Raises ``DraftSubmitted``, and the errors of ``_prepare_for_saving``.
     """
     stored = await _lock_editable_draft(tx, draft_id, actor)
     expected.check(stored.version)
 
-    stored.draft = await _validate_and_normalize(tx, base_version, draft)
-    stored.base_version = base_version
+    latest = await convention.get_base(tx)
+    stored.draft = await _prepare_for_saving(tx, draft, base_version, latest)
+    stored.base_version = latest.number
     await _save_changed(tx, stored)
+
+
+async def rebase(
+    db: Reader, draft: ProposalContent, base_version: int, latest: BaseVersion
+) -> RebasedDraft:
+    """Bring a draft that was written against ``base_version`` onto ``latest``, without storing it.
+
+    Raises ``BaseOutdated`` if there is no such version.
+    """
+    if base_version == latest.number:
+        return RebasedDraft(draft)
+    if base_version > latest.number:
+        raise BaseOutdated(latest_version=latest.number)
+
+    version = await convention.get_version(db, base_version)
+    rulebook = await convention.get_rulebook(db, version.rulebook_version)
+    origin = BaseVersion(version.number, version.text, rulebook)
+    return await asyncio.to_thread(rebase_draft, draft, origin, latest)
 
 
 async def submit_draft(
@@ -66,13 +92,14 @@ async def submit_draft(
 ) -> Proposal:
     """Submit a draft and return the resulting proposal.
 
-    Raises ``DraftSubmitted``, ``BaseOutdated``, ``ChangesNotApplicable`` or ``AnnexNumberTaken``.
+    Raises ``DraftSubmitted``, and the errors of ``normalize_draft`` and ``submit_proposal``.
     """
     stored = await _lock_editable_draft(tx, draft_id, actor)
     expected.check(stored.version)
 
     await convention.lock_convention(tx)
-    stored.draft = await _validate_and_normalize(tx, stored.base_version, stored.draft)
+    latest = await convention.get_base(tx)
+    stored.draft = await _normalize(tx, stored.draft, stored.base_version, latest)
     proposal = await submit_proposal(tx, actor, stored.base_version, stored.draft)
 
     stored.proposal_id = proposal.id
@@ -91,7 +118,8 @@ async def record_without_ballot(
     stored = await _lock_editable_draft(tx, draft_id, actor)
 
     await convention.lock_convention(tx)
-    stored.draft = await _validate_and_normalize(tx, stored.base_version, stored.draft)
+    latest = await convention.get_base(tx)
+    stored.draft = await _normalize(tx, stored.draft, stored.base_version, latest)
     proposal = await record_change(tx, actor, stored.base_version, stored.draft, meeting)
 
     stored.proposal_id = proposal.id
@@ -125,13 +153,25 @@ async def _lock_editable_draft(tx: Transaction, draft_id: str, actor: Actor) -> 
     return stored
 
 
-async def _validate_and_normalize(
-    tx: Transaction, base_version: int, draft: ProposalContent
+async def _prepare_for_saving(
+    tx: Transaction, draft: ProposalContent, base_version: int, latest: BaseVersion
 ) -> ProposalContent:
-    base = await convention.get_base(tx)
-    await check_effective_date(tx, draft)
+    """Bring ``draft`` onto the latest version, and validate it.
+
+    Raises ``BaseOutdated`` for a conflict, and the errors of ``check_effective_date`` and ``normalize_draft``.
+    """
+    await check_effective_date(tx, draft, for_ballot=False)  # a meeting may adopt the draft
+    rebased = await rebase(tx, draft, base_version, latest)
+    if rebased.conflicts:
+        raise BaseOutdated(latest_version=latest.number)
+    return await _normalize(tx, rebased.content, latest.number, latest)
+
+
+async def _normalize(
+    tx: Transaction, draft: ProposalContent, base_version: int, latest: BaseVersion
+) -> ProposalContent:
     annexes = await store.proposed_annexes(tx)
-    return await asyncio.to_thread(normalize_draft, draft, base_version, base, annexes)
+    return await asyncio.to_thread(normalize_draft, draft, base_version, latest, annexes)
 
 
 async def _save_changed(tx: Transaction, stored: ProposalDraft) -> None:

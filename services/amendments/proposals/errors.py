@@ -91,7 +91,11 @@ class ObjectionNotPossible(Conflict):
 
 
 class BaseOutdated(Conflict):
-    """A proposal must be based on the latest version of the convention, which is version ``latest_version``."""
+    """A proposal must be based on the latest version of the convention, which is version ``latest_version``.
+
+    A draft for an earlier version is refused only if it conflicts with a later amendment.
+    `POST /v1/proposal-drafts/rebase` lists the conflicts.
+    """
 
     zh = "提案须以公约的最新版本为依据，即第 ``latest_version`` 版。"
     title = Text("提案所依据的版本不是最新版本", "The proposal is not based on the latest version")

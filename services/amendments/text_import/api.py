@@ -18,6 +18,7 @@ from services.amendments.convention.store import ALL_TRANSLATIONS
 from services.amendments.text_import.domain.extraction import Extraction
 from services.amendments.text_import.errors import (
     ConventionInUse,
+    MajorityNotStated,
     PublishedTextUnreadable,
     TextFileUnreadable,
     TranslationNotPossible,
@@ -85,6 +86,7 @@ async def extract_text(extraction: Annotated[Extraction, Depends(_extracted)]) -
     ConventionInUse,
     DatesOutOfOrder,
     EffectiveDateMissing,
+    MajorityNotStated,
     PublishedTextUnreadable,
     location=True,
     approval=True,
@@ -104,6 +106,9 @@ async def import_text(
     The response includes `marked`, which is your text with a mark before each line that shows how the line was read. If
     any line needs a decision or a correction, nothing is imported. The error `published_text_unreadable` then lists
     those lines and also includes `marked`. Correct the marks and resubmit the result as `text`.
+
+    If the binding text mentions a share other than two thirds and one tenth, `rule_changes` must have
+    `amendment.adoption`, except in a dry run.
 
     The import can be repeated until all initiating units have signed the text, or a published case result, a proposal
     or an interpretation refers to it. A dry run is always possible. Once there are members, another secretary or a

@@ -280,6 +280,12 @@ class ImportedOut(View):
     paragraphs: list[ParagraphOut]
     left_out: list[SkippedLinesOut]
     warnings: list[LineWarningOut]
+    share_sentences: Annotated[
+        tuple[str, ...],
+        Field(
+            description="The sentences of the binding text that mention a share, such as two thirds. Compare them with the rules."
+        ),
+    ] = ()
 
     @classmethod
     def of(cls, imported: TextImportResult, url: str, *, dry_run: bool) -> "ImportedOut":
@@ -325,6 +331,7 @@ class ImportedOut(View):
                 provision.id for provision in text.provisions if not provision.texts.get("en")
             ],
             warnings=[LineWarningOut.of(line, code) for line, code in parsed.warnings],
+            share_sentences=tuple(imported.share_sentences),
             left_out=[
                 SkippedLinesOut(
                     first_line=skipped.first_line,

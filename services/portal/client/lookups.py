@@ -143,6 +143,7 @@ class Provision(Model):
 
 class Version(Model):
     version: int
+    rulebook_version: int
     previous: int | None = None
     in_force_on: date | None
     imported_at: datetime | None = None

@@ -51,8 +51,11 @@ async def import_text(they):
     )
     await they.keep_posted("/convention/imports checked")
     labelled = "//*[starts-with(@aria-label, 'Majority needed for an amendment · ')]"
-    _, numerator, denominator, article = they.page.document.xpath(labelled)
+    comparison, numerator, denominator, article = they.page.document.xpath(labelled)
+    comparison.value = "at_least"
     numerator.value, denominator.value, article.value = "3", "4", "4"
+    (holidays, _) = they.page.document.xpath("//*[starts-with(@aria-label, 'Move deadlines')]")
+    holidays.value = "off"
     signing = "The founding members still have to sign"
     await they.do("Import now", {"signing": signing, "division": "The sectors of the Internet"})
 
@@ -142,7 +145,10 @@ async def change_rules_and_holidays(they):
     await they.do("Keep it off")
     await they.follow("Change this setting")
     await they.keep_snapshot("switch")
-    await they.do("Submit for approval", {"switch": "On", "reasons": "与国家安排一致。"})
+    await they.do(
+        "Submit for approval",
+        {"switch": "On", "provision_id": "Article 3", "reasons": "与国家安排一致。"},
+    )
     await approve(they)
     await they.open(f"/days-off?year={year}")
     await they.sees("Postponement is on")

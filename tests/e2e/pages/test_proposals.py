@@ -67,7 +67,12 @@ async def give_up_drafts(they: CoveringVisitor) -> None:
     await they.press("Remove from the draft")
     changes = {"changes-1-texts": "须经四分之三以上成员单位同意。", "title": "提高表决比例"}
     share = {"rule_changes-1-numerator": "3", "rule_changes-1-denominator": "4"}
-    await they.do("Save and preview", changes | share)
+    answers = {
+        "rule_changes-0-decision": "No, it stays",
+        "rule_changes-1-decision": "Yes, it changes",
+    }
+    share["rule_changes-1-comparison"] = "At least"
+    await they.do("Save and preview", changes | answers | share)
     await they.do("Replace the link")
     draft = they.path
     await they.follow("Edit the draft")

@@ -112,6 +112,17 @@ async def list_proposal_drafts(world: World) -> Request:
     return Request("GET", "/v1/proposal-drafts", Who.FULL)
 
 
+async def rebase_changes(world: World) -> Request:
+    await world.wait_for_rosters()
+    body = {"base_version": 1, "changes": (await proposal_body(world))["changes"]}
+    return Request("POST", "/v1/proposal-drafts/rebase", Who.FULL, body)
+
+
+async def read_earliest_effective_date(world: World) -> Request:
+    await world.wait_for_rosters()
+    return Request("GET", "/v1/proposal-drafts/earliest-effective-date", Who.FULL)
+
+
 async def read_proposal_draft(world: World) -> Request:
     return Request("GET", await create_draft(world), Who.PUBLIC)
 
@@ -273,6 +284,8 @@ PROPOSAL_REQUESTS = (
     submit_proposal,
     draft_proposal,
     list_proposal_drafts,
+    rebase_changes,
+    read_earliest_effective_date,
     read_proposal_draft,
     list_draft_collisions,
     change_proposal_draft,

@@ -23,11 +23,12 @@ def test_decisions_find_their_lines_in_an_edited_text() -> None:
 
 
 def test_periods_and_majorities_are_quoted_but_dates_are_not():
+    share = "经三分之二以上在10日内同意。"
     marked = (
-        "// 10日内\n# 第一条 退出须提前30日通知。秘书处予以公告。\n+ 经三分之二以上同意。\n"
+        f"// 10日内\n# 第一条 退出须提前30日通知。秘书处予以公告。\n+ {share}\n"
         "# 第二条 本公约自2027年3月18日起施行，每年十二月三十一日截止。"
     )
-    assert rule_sentences(marked) == ["第一条 退出须提前30日通知。", "经三分之二以上同意。"]
+    assert rule_sentences(marked, [share]) == [share, "第一条 退出须提前30日通知。"]
 
 
 def test_a_guess_before_the_first_provision_is_asked_about_as_a_preamble():

@@ -18,8 +18,13 @@ from services.amendments.convention.domain.provision import (
     Wording,
     is_valid_wording,
 )
+from services.amendments.convention.domain.references import contains_label, labels_under_other_ids
 from services.amendments.convention.domain.rules import SetRule, apply_rule_changes, check_articles
-from services.amendments.convention.errors import ChangesNotApplicable, ProvisionUnknown
+from services.amendments.convention.errors import (
+    ChangesNotApplicable,
+    CitedNumberUnavailable,
+    ProvisionUnknown,
+)
 from shared.kernel.chain import canonical
 from shared.kernel.provisions import UNNUMBERED_START
 from shared.kernel.rulebook import GivenBy, Rulebook
@@ -138,21 +143,25 @@ class BaseVersion:
         return frozenset(touched)
 
     def renumber(self, draft: ProposalContent, taken: Collection[str] = ()) -> ProposalContent:
-        """Return ``draft`` with its inserted provisions renumbered where their numbers are already in use.
+        """Return ``draft`` with the next free number for each inserted provision whose own is in use or leaves a gap.
 
-        Another amendment may have taken a number since the draft was submitted. The provision then gets the next free
-        number, and provisions inserted under it move with it. ``taken`` lists additional ids to treat as used.
+        Another amendment may have taken a number since the draft was written. Provisions inserted under a renumbered
+        one move with it. ``taken`` lists additional ids to treat as used. Raises ``CitedNumberUnavailable`` if the
+        draft cites a number that would change.
         """
         used_ids = {*self.text.by_id, *taken}
+        later_ids = set(draft.inserted)
         new_ids: dict[str | None, str] = {}
         changes: list[TextChange] = []
 
         for change in draft.changes:
             if isinstance(change, InsertProvision):
+                later_ids.discard(change.id)
                 parsed_id = ParsedProvisionId.of(change.id)
                 parsed_id = replace(
                     parsed_id, parent=new_ids.get(parsed_id.parent, parsed_id.parent)
                 )
+                parsed_id = _without_gap(parsed_id, used_ids | later_ids)
                 while parsed_id.id in used_ids:
                     parsed_id = replace(parsed_id, number=parsed_id.number.successor)
 
@@ -163,6 +172,7 @@ class BaseVersion:
             else:
                 changes.append(change)
 
+        _check_citations(self.text, draft.changes, changes)
         return replace(draft, changes=tuple(changes))
 
     def with_changes(self, draft: ProposalContent) -> tuple[ConventionText, Rulebook]:
@@ -176,6 +186,59 @@ class BaseVersion:
         text = apply_text_changes(self.text, draft.changes)
         check_articles(self.rulebook, draft.rule_changes, self.touched_by(draft))
         return text, apply_rule_changes(self.rulebook, draft.rule_changes, BY_BALLOT)
+
+
+def _without_gap(parsed_id: ParsedProvisionId, ids: Collection[str]) -> ParsedProvisionId:
+    """Lower the number of a new provision until it directly follows one of ``ids``. Annexes may have gaps."""
+    while parsed_id.kind is not ProvisionKind.ANNEX and parsed_id.number.inserted != 1:
+        number = parsed_id.number.predecessor
+        if number is None or parsed_id.id in ids or replace(parsed_id, number=number).id in ids:
+            break
+        parsed_id = replace(parsed_id, number=number)
+    return parsed_id
+
+
+def _check_citations(
+    text: ConventionText, written: Sequence[TextChange], renumbered: Sequence[TextChange]
+) -> None:
+    """Raise ``CitedNumberUnavailable`` if the binding text of the changes contains a label that renumbering changes."""
+    pairs = zip(written, renumbered, strict=True)
+    old_ids = {new.id: old.id for old, new in pairs if new.id != old.id}
+    placed = with_insertions(text, renumbered) if old_ids else None
+    if placed is None:
+        return
+
+    wording = "\n".join(
+        change.texts.get(text.binding) or ""
+        for change in written
+        if not isinstance(change, RepealProvision)
+    )
+    for new_id, label in labels_under_other_ids(placed, old_ids).items():
+        free_label = placed.label(placed.get(new_id), text.binding)
+        if label != free_label and contains_label(wording, label):
+            index = [change.id for change in renumbered].index(new_id)
+            raise CitedNumberUnavailable(
+                label=label,
+                free_label=free_label,
+                free_id=new_id,
+                pointers=[f"/changes/{index}/id"],
+            )
+
+
+def with_insertions(text: ConventionText, changes: Sequence[TextChange]) -> ConventionText | None:
+    """Return ``text`` with a placeholder for each inserted provision, or None if one of them has no valid place.
+
+    The other changes and all wordings are ignored, so they may be unfinished.
+    """
+    insertions = [
+        replace(change, texts={text.binding: "…"})
+        for change in changes
+        if isinstance(change, InsertProvision)
+    ]
+    try:
+        return apply_text_changes(text, insertions)
+    except ChangesNotApplicable:
+        return None
 
 
 class _Outline:

@@ -14,7 +14,7 @@ from services.amendments.convention.domain.changes import (
 )
 from services.amendments.convention.domain.provision import LANGUAGES, ConventionText
 from services.amendments.convention.domain.rules import apply_rule_changes
-from services.amendments.convention.errors import ChangesNotApplicable
+from services.amendments.convention.errors import ChangesNotApplicable, CitedNumberUnavailable
 from services.amendments.proposals.domain.merging import merge_paragraphs
 from shared.kernel.rulebook import Rulebook
 
@@ -30,16 +30,16 @@ class Amendment:
         """Return ``text`` with this amendment applied, or None if the amendment conflicts with it.
 
         New provisions get numbers that are unused in ``latest``, so that an id refers to the same provision in all
-        versions.
+        versions. If the amendment cites a number that is taken, it conflicts.
         """
         try:
             draft = latest.renumber(self._with_explicit_parents())
-            rebased = [self._rebase_change(change, text) for change in draft.changes]
+            rebased = [self.rebase_change(change, text) for change in draft.changes]
             applicable = [change for change in rebased if change is not None]
             if len(applicable) < len(rebased):
                 return None
             return apply_text_changes(text, applicable)
-        except ChangesNotApplicable:
+        except (ChangesNotApplicable, CitedNumberUnavailable):
             return None
 
     def fits(self, latest: BaseVersion) -> bool:
@@ -89,7 +89,7 @@ class Amendment:
         )
         return replace(self.draft, changes=changes)
 
-    def _rebase_change(self, change: TextChange, text: ConventionText) -> TextChange | None:
+    def rebase_change(self, change: TextChange, text: ConventionText) -> TextChange | None:
         """Adapt a change written against ``origin`` to the newer ``text``, or return None if they conflict.
 
         A repeal needs the provision and its descendants to be unchanged. A new wording is merged paragraph by
@@ -97,7 +97,7 @@ class Amendment:
         """
         if isinstance(change, InsertProvision):
             return change
-        if change.id not in text.by_id:
+        if change.id not in text.by_id or change.id not in self.origin.by_id:
             return None
 
         if isinstance(change, RepealProvision):

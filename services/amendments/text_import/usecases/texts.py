@@ -36,8 +36,13 @@ from services.amendments.convention.usecases import (
 from services.amendments.founding import store as founding_store
 from services.amendments.founding.domain.founding import Founding
 from services.amendments.founding.usecases import reset_signatures_if_changed
+from services.amendments.text_import.domain.shares import has_other_share, share_sentences
 from services.amendments.text_import.domain.text import PublishedText, read_published_text
-from services.amendments.text_import.errors import ConventionInUse, TranslationNotPossible
+from services.amendments.text_import.errors import (
+    ConventionInUse,
+    MajorityNotStated,
+    TranslationNotPossible,
+)
 from services.amendments.text_import.store import (
     interpreted_rules,
     is_text_in_use,
@@ -88,14 +93,15 @@ class TextImportResult:
     published: PublishedText
     unfounded: Sequence[RuleDefinition]
     can_be_imported: bool
+    share_sentences: Sequence[str]
 
 
 async def import_text(tx: Transaction, source: TextImport, *, dry_run: bool) -> TextImportResult:
     """Import a published text as version 1 of the convention, and publish its rules. ``dry_run`` only validates.
 
     The import can be repeated until all initiating units have signed the text, or a case result, a proposal or an
-    interpretation refers to it. Raises PublishedTextUnreadable, ConventionInUse, DatesOutOfOrder and
-    EffectiveDateMissing.
+    interpretation refers to it. Raises PublishedTextUnreadable, ConventionInUse, DatesOutOfOrder,
+    EffectiveDateMissing and MajorityNotStated.
     """
     await convention.lock_convention(tx)
     founding = await founding_store.find_founding(tx)
@@ -110,6 +116,11 @@ async def import_text(tx: Transaction, source: TextImport, *, dry_run: bool) -> 
     published = await asyncio.to_thread(
         read_published_text, source.text, source.titles, source.headings
     )
+    shares = await asyncio.to_thread(share_sentences, published.text)
+    states_majority = any(rule.key == "amendment.adoption" for rule in source.rules)
+    if not (dry_run or states_majority) and has_other_share(shares):
+        raise MajorityNotStated
+
     newest = await newest_rulebook(tx)
     # Keep the rule values that interpretations have set, unless the import overrides them.
     source = await _with_house_rules(tx, source, newest)
@@ -134,7 +145,7 @@ async def import_text(tx: Transaction, source: TextImport, *, dry_run: bool) -> 
         for key, entry in REFERENCE_RULEBOOK.entries.items()
         if not rulebook.entries[key].article
     ]
-    imported = TextImportResult(version, published, rules_without_article, can_be_imported)
+    imported = TextImportResult(version, published, rules_without_article, can_be_imported, shares)
     if dry_run:
         return imported
 

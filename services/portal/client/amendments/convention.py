@@ -38,7 +38,6 @@ class DatedVersion(Version):
     source: str
     promulgated_at: datetime | None
     valid_on: date | None
-    rulebook_version: int
     previous: int | None = None
     replaced_by: int | None = None
 
@@ -89,6 +88,7 @@ class CheckedText(Model):
     outline: list[Article]
     left_out: list[SkippedLines]
     warnings: list[LineWarning] = []
+    share_sentences: list[str] = []
 
 
 class FileWarning(Model):

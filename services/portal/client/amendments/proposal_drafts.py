@@ -7,6 +7,8 @@ from services.portal.client.amendments.proposals import (
     EffectOnPastBallots,
     Proposal,
     ProposalOrDraft,
+    ProposedTextChange,
+    RuleChange,
 )
 from services.portal.client.amendments.redlines import Redline
 from services.portal.client.endpoints import Endpoints
@@ -20,6 +22,13 @@ class ListedDraft(Model):
     updated_at: datetime
 
 
+class Reference(Model):
+    """The provision ``source`` cites the provision ``target``."""
+
+    source: str
+    target: str
+
+
 class Draft(ProposalOrDraft):
     """A draft of a proposal. ``redline`` is None if the changes do not fit a text that was imported later."""
 
@@ -29,10 +38,20 @@ class Draft(ProposalOrDraft):
     proposal_id: str | None
     redline: Redline | None
     effect: EffectOnPastBallots | None
+    references_to_repealed: list[Reference] = []
 
 
-class PublishedVersion(Version):
-    rulebook_version: int
+class RebasedChanges(Model):
+    """Changes for the latest version. ``conflicts`` has the ids and keys of those that could not be merged."""
+
+    base_version: int
+    changes: list[ProposedTextChange]
+    rule_changes: list[RuleChange]
+    conflicts: list[str]
+
+
+class EarliestEffectiveDate(Model):
+    earliest_on: date
 
 
 class BaseText(Convention):
@@ -79,6 +98,12 @@ class DraftInput(Input):
     in_force_on: date | None = None
 
 
+class RebaseInput(Input):
+    base_version: int
+    changes: list[ChangeInput]
+    rule_changes: list[RuleChangeInput]
+
+
 class MinutesInput(Input):
     held_on: date
     consenting: int
@@ -98,12 +123,18 @@ class ProposalDraftsApi(Endpoints):
     async def conflicts(self, id: str) -> Listing[Proposal]:
         return await self._get(Listing[Proposal], "proposal-drafts", id, "collisions")
 
-    async def latest_version(self) -> Listing[PublishedVersion]:
+    async def latest_version(self) -> Listing[Version]:
         """List only the latest version of the convention. The list is empty until a text has been imported."""
-        return await self._get(Listing[PublishedVersion], "convention", "versions", limit=1)
+        return await self._get(Listing[Version], "convention", "versions", limit=1)
 
     async def base_text(self, version: int) -> BaseText:
         return await self._get(BaseText, "convention", version=version)
+
+    async def earliest_effective_date(self) -> EarliestEffectiveDate:
+        return await self._get(EarliestEffectiveDate, "proposal-drafts", "earliest-effective-date")
+
+    async def rebase(self, changes: RebaseInput) -> RebasedChanges:
+        return await self._send("POST", RebasedChanges, "proposal-drafts", "rebase", body=changes)
 
     async def create(self, draft: DraftInput) -> ListedDraft:
         return await self._send("POST", ListedDraft, "proposal-drafts", body=draft)

@@ -86,6 +86,7 @@ class WithoutBallot(Model):
 
 class Proposal(ProposalOrDraft):
     status: str
+    delayed_to: date | None = None
     supporters: int
     needed: Threshold
     due_on: date | None

@@ -12,9 +12,9 @@ from typing import Any
 _GUESS = re.compile(r"\?\s*(//|#+\+?|\+)\s*(.*)")
 """A line with a guessed mark. The groups are the mark and the text."""
 _HEADING = re.compile(r"(?:\?\s*)?(#+)(?![#+])")
-_RULE = re.compile(
-    r"(?<![月\d一二三四五六七八九十])[\d一二两三四五六七八九十]{1,4}\s?(?:个?工作日|日|天|个月)|分之|半数"
-    r"|\b(?:\d{1,3}|ten|fifteen|thirty|sixty) (?:working )?(?:days|months)\b|majority|two[- ]thirds"
+_PERIOD = re.compile(
+    r"(?<![月\d一二三四五六七八九十])[\d一二两三四五六七八九十]{1,4}\s?(?:个?工作日|日|天|个月)"
+    r"|\b(?:\d{1,3}|ten|fifteen|thirty|sixty) (?:working )?(?:days|months)\b"
 )
 MAX_RULE_SENTENCES = 20
 
@@ -110,8 +110,17 @@ def with_decisions(text: str, decisions: Iterable[tuple[str, str]]) -> str:
     return "\n".join(lines)
 
 
-def rule_sentences(marked: str) -> list[str]:
-    """Return the sentences that state a period or a majority, so that the defaults do not contradict them unnoticed."""
+def rule_sentences(marked: str, share_sentences: Sequence[str]) -> list[str]:
+    """Return the sentences that state a share or a period, so that the defaults do not contradict them unnoticed.
+
+    The API finds the ``share_sentences``.
+    """
+    shares = tuple(share_sentences[:MAX_RULE_SENTENCES])
     lines = (line.lstrip("#+ ") for line in marked.split("\n") if not line.startswith("//"))
     sentences = (sentence.strip() for line in lines for sentence in re.split(r"(?<=[。；;])", line))
-    return [sentence for sentence in sentences if _RULE.search(sentence)][:MAX_RULE_SENTENCES]
+    periods = [
+        sentence
+        for sentence in sentences
+        if _PERIOD.search(sentence) and not sentence.endswith(shares)
+    ]
+    return [*shares, *periods[:MAX_RULE_SENTENCES]]

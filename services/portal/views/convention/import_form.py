@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Sequence
+from hashlib import sha256
 from http import HTTPStatus
 from typing import Any
 
@@ -42,7 +43,10 @@ from shared.kernel.text import shortened
 
 FILE_TYPES = ".docx,.pdf,.doc,.wps"
 """The old formats can be chosen too, so that the page can explain how to convert them."""
-MAIN_RULES = ("amendment.adoption", "amendment.initiative", TWO_PERSON_RULE, HOLIDAYS_RULE)
+MAJORITY = "amendment.adoption"
+NOT_STATED = "none"
+"""The explicit choice of no article, where an empty one means that the secretary has not chosen yet."""
+MAIN_RULES = (MAJORITY, "amendment.initiative", TWO_PERSON_RULE, HOLIDAYS_RULE)
 """The rules that most associations must decide on. The form folds the others away."""
 
 
@@ -66,11 +70,28 @@ class RuleRow(RuleFields):
 
     def offer(self, articles: dict[str, str]) -> None:
         """Offer these articles as the rule's source. A chosen article stays visible after the text has lost it."""
-        chosen = self.article.value
-        choices = {"": _("Not stated in the text"), **articles}
+        chosen = self.chosen_article
+        no_article = NOT_STATED if self.article.value == NOT_STATED else ""
+        choices = {no_article: _("Not stated in the text"), **articles}
         if chosen and chosen not in articles:
             choices[chosen] = _("An article that is no longer in the text")
         self.article.choices = choices
+
+    def require_article_choice(self) -> None:
+        self.article.required = True
+        self.article.choices = {
+            value or NOT_STATED: label for value, label in self.article.choices.items()
+        }
+
+    def clear(self) -> None:
+        for field in (*self.value_fields, self.article):
+            field.data = None
+            field.raw_data = None
+            field.process_errors = []
+
+    @property
+    def chosen_article(self) -> str | None:
+        return None if self.article.value in ("", NOT_STATED) else self.article.value
 
 
 class ImportForm(SectorFields, Form):
@@ -102,6 +123,7 @@ class ImportForm(SectorFields, Form):
         rows=18,
     )
     rule_changes = RowsField(RuleRow, _l("Rules of procedure"), max_rows=50, required=False)
+    shares_digest = HiddenField()
     signing = RadioField(
         _l("Has the convention been signed?"),
         choices={
@@ -161,6 +183,19 @@ class ImportForm(SectorFields, Form):
         for row in self.rule_changes.all_rows:
             row.offer(articles)
 
+    def ask_for_majority(self, share_sentences: Sequence[str]) -> None:
+        """If the text mentions a share, have the secretary enter the majority for amendments and choose its article.
+
+        Both are cleared whenever those sentences differ from the ones that the secretary last saw.
+        """
+        digest = sha256("\n".join(share_sentences).encode()).hexdigest()
+        for row in self.rule_changes.all_rows:
+            if row.rule.key == MAJORITY and share_sentences:
+                row.require_article_choice()
+                if digest != self.shares_digest.value:
+                    row.clear()
+        self.shares_digest.data = digest
+
     def validate_text_fields(self) -> bool:
         """Validate only what the check of the text needs."""
         if self.text.is_empty:
@@ -188,6 +223,7 @@ class ImportForm(SectorFields, Form):
         shown = (
             self.key,
             self.etag,
+            self.shares_digest,
             self.title_zh,
             self.title_en,
             self.text,
@@ -209,7 +245,7 @@ class ImportForm(SectorFields, Form):
             title=self.titles,
             text=self.text.value,
             rule_changes=[
-                RuleInput(key=row.rule.key, value=row.rule_value, article=row.article.value or None)
+                RuleInput(key=row.rule.key, value=row.rule_value, article=row.chosen_article)
                 for row in self.rule_changes.rows
             ],
             states_rules=True,

@@ -79,7 +79,9 @@ async def import_text(page: PublicPage) -> Response:
         present=current_text,
         checked=check.text,
         doubts=check.doubts,
-        rule_sentences=rule_sentences(check.text.marked) if check.text else [],
+        rule_sentences=rule_sentences(check.text.marked, check.text.share_sentences)
+        if check.text
+        else [],
         files=files,
         has_members=register is None or register.members_count > 0,
         reference_sectors=REFERENCE_RULEBOOK.sectors,
@@ -129,6 +131,7 @@ async def _check(page: Page, form: ImportForm, awaits_founding: bool) -> TextChe
 
     form.text.data = checked.marked
     form.offer(checked.outline)
+    form.ask_for_majority(checked.share_sentences)
     return TextCheck(checked)
 
 

@@ -15,7 +15,7 @@ from services.portal.client.amendments.proposal_drafts import (
     TextInput,
 )
 from services.portal.client.approvals import DeletableRecordCount
-from services.portal.client.lookups import Convention, Ratio, Rulebook, RulebookRule, Term
+from services.portal.client.lookups import Ratio, Rulebook, RulebookRule, Term
 from services.portal.views.convention.rule_fields import (
     TOPICS,
     RuleFields,
@@ -24,8 +24,8 @@ from services.portal.views.convention.rule_fields import (
 )
 from services.portal.views.convention.sector_fields import SectorFields, initial_sectors
 from services.portal.views.convention.text import render_without_text
-from services.portal.web.citations import full_labels
-from services.portal.web.fields import DateField, TextAreaField
+from services.portal.web.citations import full_labels, provision_choices
+from services.portal.web.fields import DateField, SelectField, TextAreaField
 from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, using_language
 from services.portal.web.page import Back, Page, PublicPage
@@ -54,6 +54,10 @@ class SectorsForm(SectorFields, Form):
 class HouseRuleForm(RuleFields, Form):
     pointers = {"reasons/zh": "reasons", "reasons/en": "reasons"}
 
+    provision_id = SelectField(
+        _l("Publish under"),
+        _l("The interpretation is shown with this provision of the convention."),
+    )
     effective_on = DateField(
         _l("Effective date"),
         _l("Leave blank for the change to take effect as soon as possible."),
@@ -137,8 +141,14 @@ async def _change_rule(
     Such a rule needs no vote. An on/off rule starts without a selection, so that the secretary chooses deliberately.
     """
     initial = {} if is_switch(rule.key) else initial_values(rule)
+    repealed = {provision.id for provision in text.provisions if provision.is_repealed}
+    choices = {id: label for id, label in provision_choices(text).items() if id not in repealed}
+    if f"art_{rule.article}" in choices:
+        initial["provision_id"] = f"art_{rule.article}"
+
     form = await page.form(HouseRuleForm, **initial)
     form.bind(rule)
+    form.provision_id.choices = choices
 
     if await form.is_valid():
         with form.sending() as api:
@@ -178,7 +188,7 @@ def _interpretation(form: HouseRuleForm, text: FullText) -> InterpretationInput:
     value = form.rule_value
     languages = ("zh", "en") if text.binding == "zh" else ("en",)
     return InterpretationInput(
-        provision_id=provision_for(form.rule, text),
+        provision_id=form.provision_id.value,
         text=TextInput(
             **{language: describe_change(key, value, language) for language in languages}
         ),
@@ -186,20 +196,6 @@ def _interpretation(form: HouseRuleForm, text: FullText) -> InterpretationInput:
         effective_on=form.effective_on.optional,
         rule_changes=(RuleChangeInput(key=key, value=value),),
     )
-
-
-def provision_for(rule: RulebookRule, text: Convention) -> str:
-    """Return the id of the rule's article.
-
-    An interpretation needs a provision, so if the text lacks that article, its first article is used.
-    """
-    articles = [
-        provision.id
-        for provision in text.provisions
-        if provision.kind == "article" and not provision.is_repealed
-    ]
-    cited = f"art_{rule.article}"
-    return cited if cited in articles else next(iter(articles), cited)
 
 
 def describe_change(key: str, new: RatioInput | TermInput, language: str) -> str:

@@ -2,10 +2,10 @@
 
 import re
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import NamedTuple
 
-from services.portal.client.amendments.proposals import ProposedTextChange
+from services.portal.client.amendments.proposals import ProposedTextChange, RuleChange
 from services.portal.client.lookups import (
     Convention,
     Provision,
@@ -19,6 +19,8 @@ from shared.kernel.provisions import PROVISION_ID_PATTERN, UNNUMBERED_START, is_
 from shared.kernel.switches import is_on, is_switch
 
 ANNEXES = "anx"
+STAYS = "stays"
+CHANGES = "changes"
 
 
 class ProvisionPosition(NamedTuple):
@@ -45,6 +47,9 @@ class ChangeValues:
 
     ``texts`` is in the binding language. ``present_en`` is the translation that the row started with. If ``texts_en``
     still equals it, the translation is marked as outdated, unless ``translation_fits``.
+
+    ``has_conflict`` is true if a later amendment has changed the provision too. ``own_texts`` and ``own_texts_en`` are
+    the author's wording and translation, if they could not be merged with that amendment.
     """
 
     kind: str
@@ -54,6 +59,9 @@ class ChangeValues:
     texts_en: str = ""
     present_en: str = ""
     translation_fits: bool = False
+    has_conflict: bool = False
+    own_texts: str = ""
+    own_texts_en: str = ""
 
     @property
     def translation(self) -> str | None:
@@ -66,7 +74,11 @@ class ChangeValues:
 
 @dataclass
 class RuleValues:
-    """The new value of a rule: a share, a period or a switch."""
+    """The new value of a rule: a share, a period or a switch.
+
+    ``decision`` says whether a rule that a changed article states ``stays`` or ``changes``. ``own_value`` describes the
+    author's value, if a later amendment has changed the rule too.
+    """
 
     key: str
     comparison: str = ""
@@ -75,6 +87,8 @@ class RuleValues:
     months: int | None = None
     days: int | None = None
     is_on: bool = False
+    decision: str = ""
+    own_value: str = ""
 
     @classmethod
     def of(cls, key: str, value: Ratio | Term) -> "RuleValues":
@@ -93,6 +107,7 @@ class Amendment:
     """The changes to one version of the convention. ``rules`` holds the rules that a ballot can change."""
 
     def __init__(self, text: Convention, rulebook: Rulebook) -> None:
+        self.version = text.version.version
         self.binding = text.binding
         self.provisions = {provision.id: provision for provision in text.provisions}
         self.rules = {rule.key: rule for rule in rulebook.entries if self._needs_ballot(rule)}
@@ -102,13 +117,12 @@ class Amendment:
     def load(self, changes: Iterable[ChangeValues], rule_changes: Iterable[RuleValues]) -> None:
         """Replace the rows with those of the given ones that are valid.
 
-        Rows that depend on a removed one are renumbered or dropped.
+        Rows that depend on a removed one are dropped. The API closes the gaps in the numbers when the draft is saved.
         """
         self.changes = [row for row in changes if re.fullmatch(PROVISION_ID_PATTERN, row.id, re.A)]
         self.rule_changes = [row for row in rule_changes if row.key in self.rules]
 
         self._drop_orphans()
-        self._close_gaps()
         self._match_rules()
 
     def values_of(self, change: ProposedTextChange) -> ChangeValues:
@@ -126,6 +140,15 @@ class Amendment:
             row.present_en = old.en or ""
             row.translation_fits = bool(old.en) and proposed.en == old.en
         return row
+
+    def rule_values_of(self, change: RuleChange) -> RuleValues:
+        """Return the row for a saved rule. An article's rule is asked about again, unless the author has changed it."""
+        rule = self.rules.get(change.key)
+        if rule is None or rule.given_by != "text":
+            return RuleValues.of(change.key, change.value)
+        if change.value == rule.value:
+            return RuleValues(change.key)
+        return replace(RuleValues.of(change.key, change.value), decision=CHANGES)
 
     def add_provision(self, id: str, how: str) -> str | None:
         """Add a form row that changes provision ``id`` or inserts a new one, and update the rows of the affected rules.
@@ -145,7 +168,9 @@ class Amendment:
                 ProposedTextChange(kind="repeal" if how == "repeal" else "replace", id=id)
             )
 
-        existing = next((change for change in self.changes if change.id == row.id), None)
+        # A new provision has the id of an existing one if an amendment has taken a number that the draft cites.
+        rivals = (change for change in self.changes if change.kind != "insert")
+        existing = next((change for change in rivals if change.id == row.id), None)
         if existing is None:
             self.changes.append(row)
         elif existing.kind != row.kind:
@@ -181,6 +206,16 @@ class Amendment:
         ]
         return self.provisions[max(earlier).id] if earlier else None
 
+    def items_of(self, id: str) -> list[Provision]:
+        """Return the items of a provision that are in force, at all depths."""
+        return [
+            provision
+            for provision in self.provisions.values()
+            if provision.kind == "item"
+            and provision.id.startswith(f"{id}_")
+            and not provision.is_repealed
+        ]
+
     def next_id(self, series: str) -> str:
         """Return the id after the highest number in ``series``, counting new provisions but not unnumbered ones."""
         numbers = (
@@ -202,22 +237,6 @@ class Amendment:
             for row in self.changes
             if row.kind != "insert" or ProvisionPosition.of(row.id).series in known_series
         ]
-
-    def _close_gaps(self) -> None:
-        """Move a new provision up if the new one before it was removed. Annexes may have gaps."""
-        known = set(map(ProvisionPosition.of, self.provisions))
-        for row in self.changes:
-            series, number, insertion = ProvisionPosition.of(row.id)
-            if row.kind != "insert" or series == ANNEXES:
-                continue
-
-            while insertion > 1 and (series, number, insertion - 1) not in known:
-                insertion -= 1
-            while not insertion and number > 1 and (series, number - 1, 0) not in known:
-                number -= 1
-
-            known.add(ProvisionPosition(series, number, insertion))
-            row.id = ProvisionPosition(series, number, insertion).id
 
     def _insertion_point(self, present: Provision, *, is_inside: bool) -> tuple[str, str]:
         """Return the id and the parent for a new provision after ``present``, or at its end if ``is_inside``.
@@ -297,4 +316,6 @@ class Amendment:
 
     def _include_rule(self, rule: RulebookRule) -> None:
         if all(row.key != rule.key for row in self.rule_changes):
-            self.rule_changes.append(RuleValues.of(rule.key, rule.value))
+            self.rule_changes.append(
+                self.rule_values_of(RuleChange(key=rule.key, value=rule.value))
+            )

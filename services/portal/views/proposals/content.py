@@ -12,8 +12,11 @@ from services.portal.web.rules import describe_rule, rule_name
 
 @dataclass(frozen=True)
 class ProposedRule:
+    """A rule's value after the change, and before it. ``old_value`` is None if the rulebook cannot be read."""
+
     name: str
     value: str
+    old_value: str | None
     effect: Text | None
 
 
@@ -35,9 +38,19 @@ async def changes_of(
     """Describe the changed provisions and rules of a draft or proposal for its page."""
     base = await page.optional(page.site.texts.convention(content.base_version))
     effects = {rule.key: rule.sentence for rule in effect.rules} if effect else {}
+
+    old_values = {}
+    if base and content.rule_changes:
+        rulebook = await page.optional(page.site.texts.rulebook(base.version.rulebook_version))
+        entries = rulebook.entries if rulebook else ()
+        old_values = {rule.key: describe_rule(rule.key, rule.value) for rule in entries}
+
     rules = [
         ProposedRule(
-            rule_name(rule.key), describe_rule(rule.key, rule.value), effects.get(rule.key)
+            name=rule_name(rule.key),
+            value=describe_rule(rule.key, rule.value),
+            old_value=old_values.get(rule.key),
+            effect=effects.get(rule.key),
         )
         for rule in content.rule_changes
     ]

@@ -1,6 +1,7 @@
 """Drafts of proposals: sharing, submitting and discarding them, and recording them without a ballot."""
 
 import asyncio
+from datetime import date
 from hashlib import sha256
 
 from fastapi import APIRouter, Response
@@ -116,7 +117,10 @@ async def submit_draft(page: CurrentPage, id: str) -> Response:
             return page.redirect(f"proposals/{proposal.id}", done)
 
     seconders = await _seconders_needed(page, draft)
-    return await _render_form(page, form, "submission", draft, seconders=seconders)
+    earliest_on = await _earliest_date_if_missed(page, draft)
+    return await _render_form(
+        page, form, "submission", draft, seconders=seconders, earliest_on=earliest_on
+    )
 
 
 @router.api_route("/{id}/correction", methods=FORM)
@@ -207,6 +211,14 @@ async def _seconders_needed(page: Page, draft: Draft) -> int | None:
     return max(0, threshold.needed_of(register.members_count) - 1)
 
 
+async def _earliest_date_if_missed(page: Page, draft: Draft) -> date | None:
+    """Return the earliest effective date for a ballot, if the draft has an earlier one."""
+    if draft.in_force_on is None:
+        return None
+    earliest = await page.optional(page.api.proposal_drafts.earliest_effective_date())
+    return earliest.earliest_on if earliest and draft.in_force_on < earliest.earliest_on else None
+
+
 async def _conflicts_of(page: Page, draft: Draft) -> list[Proposal]:
     if draft.proposal_id or not can_propose(page):
         return []
@@ -221,7 +233,13 @@ async def _render_confirmation(page: Page, form: Form, action: str, id: str) -> 
 
 
 async def _render_form(
-    page: Page, form: Form, action: str, draft: Draft, seconders: int | None = None
+    page: Page,
+    form: Form,
+    action: str,
+    draft: Draft,
+    *,
+    seconders: int | None = None,
+    earliest_on: date | None = None,
 ) -> Response:
     return await page.render_form(
         form,
@@ -233,4 +251,5 @@ async def _render_form(
         changes=await changes_of(page, draft, draft.redline),
         conflicts=await _conflicts_of(page, draft),
         seconders=seconders,
+        earliest_on=earliest_on,
     )

@@ -6,29 +6,26 @@ from typing import Any
 
 from fastapi import APIRouter, Response
 
+from services.portal.api import Refused
 from services.portal.client.amendments.proposal_drafts import (
     BaseText,
-    ChangeInput,
     Draft,
-    DraftInput,
 )
 from services.portal.client.amendments.proposals import ProposalOrDraft
 from services.portal.client.lookups import Rulebook
-from services.portal.client.models import Text
-from services.portal.views.proposals.amendment import ANNEXES, Amendment, RuleValues
+from services.portal.views.proposals.amendment import Amendment
+from services.portal.views.proposals.annex_form import AnnexForm
 from services.portal.views.proposals.content import can_propose
 from services.portal.views.proposals.editor_form import (
     EditorForm,
-    name_binding_language,
     rows_of,
-    text_input,
 )
+from services.portal.views.proposals.outdated_rows import rebase_rows, rows_of_saved
 from services.portal.web.citations import full_labels
-from services.portal.web.fields import RadioField, TextAreaField, TextField
-from services.portal.web.forms import FORM, ActionTexts, Form
-from services.portal.web.i18n import _, _l, choose_translation, localized, using_language
+from services.portal.web.forms import FORM, ActionTexts
+from services.portal.web.i18n import _, _l, choose_translation
 from services.portal.web.page import Back, CurrentPage, Page
-from services.portal.web.refusals import ActionUnavailable
+from services.portal.web.refusals import ActionUnavailable, message_of
 
 router = APIRouter(prefix="/proposal-drafts")
 
@@ -50,23 +47,6 @@ ANNEX = ActionTexts(
     _SAVED,
     _SAVE,
 )
-OTHER_SECTOR = "*"
-
-
-class AnnexForm(Form):
-    pointers = {"changes/0": "title", "changes/1": "sector", "changes": "clauses"}
-
-    sector = RadioField(
-        _l("Which sector does it apply to?"), _l("The first clause of the annex will say so.")
-    )
-    other_sector = TextField(_l("Name of the sector"), when=("sector", OTHER_SECTOR))
-    title = TextField(_l("Name of the annex"), _l("For example: Code of conduct for online games."))
-    clauses = TextAreaField(
-        _l("Clauses"),
-        _l("One clause on each line, without numbers. They are numbered for you."),
-        rows=10,
-    )
-    reasons = TextAreaField(_l("Reasons for the proposal"), _l("Why should members vote for it?"))
 
 
 @dataclass(frozen=True)
@@ -101,25 +81,16 @@ async def new_annex(page: CurrentPage) -> Response:
 
     sectors = base.rulebook.sector_names
     form = await page.form(AnnexForm)
-    choices = {key: localized(name) for key, name in sectors.items()}
-    form.sector.choices = {**choices, OTHER_SECTOR: _("Another sector")}
-    if not sectors:
-        # With no sectors to choose from, always show the free-text field.
-        form.omit(form.sector)
-        form.other_sector.when = None
-        form.other_sector.controller = None
-        form.other_sector.label.text = _("Which sector does it apply to?")
-    name_binding_language(
-        base.text.binding, form.other_sector, form.title, form.clauses, form.reasons
-    )
+    form.set_up(sectors, base.text.binding)
 
     if await form.is_valid():
-        sector = sectors.get(form.sector.value, Text(zh=form.other_sector.value))
+        content = form.to_input(Amendment(base.text, base.rulebook), sectors)
         with form.sending() as api:
-            saved = await api.proposal_drafts.create(_annex_input(form, base, sector))
+            saved = await api.proposal_drafts.create(content)
             return page.redirect(f"proposal-drafts/{saved.id}", ANNEX.done)
 
-    return await page.render_form(form, ANNEX, Back("proposals", _("Ballots")))
+    back = Back("proposals", _("Ballots"))
+    return await page.render_form(form, ANNEX, back, "proposals/annex_form.html")
 
 
 @router.api_route("/{id}/change", methods=FORM)
@@ -140,31 +111,27 @@ async def _edit(
         return await page.render("proposals/no_text.html", action=action)
 
     binding = base.text.binding
-    initial_amendment = Amendment(base.text, base.rulebook)
-    _load_initial_rows(initial_amendment, start, provision)
-    initial = {**_initial_values(start, binding), **rows_of(initial_amendment)}
-    form = await page.form(EditorForm, draft, "change", **initial)
+    amendment = Amendment(base.text, base.rulebook)
+    if start:
+        rows = await rows_of_saved(page, amendment, start)
+        amendment.load(rows.changes, rows.rules)
+    amendment.add_provision(provision, "replace")
+    initial = {**_initial_values(start, binding), **rows_of(amendment)}
+    form = await page.form(EditorForm, draft, "change", base_version=str(base.version), **initial)
 
-    # Two versions of the convention: the one that the visitor last saw, and the one that the rows began with.
-    seen_version = _parse_version(form.base_version.value, base.version)
-    written_for = _parse_version(form.written_for.value, base.version)
-    form.base_version.data = str(base.version)
-    form.written_for.data = str(written_for)
-
+    added_row_id = None
+    can_go_on = True
     if form.is_submitted:
-        amendment = Amendment(base.text, base.rulebook)
-        added_row_id = _update_rows(form, amendment)
-    else:
-        amendment = initial_amendment
-        added_row_id = None
+        can_go_on = await _load_submitted_rows(page, form, amendment)
+        added_row_id = _add_chosen_rows(form, amendment) if can_go_on else None
     form.show(amendment)
 
     is_adding_rows = bool(form.pressed or added_row_id)
-    if form.pressed in ("provision", "rule") and not added_row_id:
+    if can_go_on and form.pressed in ("provision", "rule") and not added_row_id:
         picker = form.rule if form.pressed == "rule" else form.provision
         picker.add_error(picker.missing_message())
-    elif form.has_begun and not is_adding_rows and await form.is_ready_to_save():
-        content = form.to_input(seen_version, binding)
+    elif can_go_on and form.has_begun and not is_adding_rows and await form.is_ready_to_save():
+        content = form.to_input(base.version, binding)
         with form.sending() as api:
             if draft:
                 saved = await api.proposal_drafts.change(draft.id, content)
@@ -172,6 +139,7 @@ async def _edit(
                 saved = await api.proposal_drafts.create(content)
             return page.redirect(f"proposal-drafts/{saved.id}", action.done)
 
+    await _name_earliest_date(page, form)
     if draft:
         back = Back(f"proposal-drafts/{draft.id}", draft.title)
     else:
@@ -183,24 +151,51 @@ async def _edit(
         "proposals/editor.html",
         text=base.text,
         labels=full_labels(base.text.provisions),
-        written_for=written_for,
+        is_rebased=bool(start and start.base_version != base.version),
         added=added_row_id,
     )
 
 
-def _load_initial_rows(amendment: Amendment, start: ProposalOrDraft | None, provision: str) -> None:
-    if start:
-        rules = (RuleValues.of(rule.key, rule.value) for rule in start.rule_changes)
-        amendment.load(map(amendment.values_of, start.changes), rules)
-    amendment.add_provision(provision, "replace")
+async def _load_submitted_rows(page: Page, form: EditorForm, amendment: Amendment) -> bool:
+    """Load the submitted rows, and bring them onto a version that was published while the editor was open.
+
+    Return False, with a message on the form, if the author must look at the rows before anything else happens.
+    """
+    changes = [row.values for row in form.changes.all_rows]
+    rules = [row.values for row in form.rule_changes.all_rows]
+    written_for = _parse_version(form.base_version.value, amendment.version)
+    if written_for >= amendment.version:
+        amendment.load(changes, rules)
+        return True
+
+    # Rows that were replaced by those of a colleague are on the latest version already.
+    replaced = [change.field for change in form.changes_by_others if not change.is_disputed]
+    own_changes = [] if form.changes in replaced else changes
+    own_rules = [] if form.rule_changes in replaced else rules
+    try:
+        rebased = await rebase_rows(page, amendment, written_for, own_changes, own_rules)
+    except Refused as refusal:
+        amendment.load(changes, rules)
+        form.refusal = refusal
+        for error in refusal.problem.get("errors") or [{}]:
+            form.add_error(error.get("message") or message_of(refusal))
+        return False
+
+    amendment.load(rebased.changes or changes, rebased.rules or rules)
+    form.base_version.data = str(amendment.version)
+    if rebased.needs_review:
+        form.add_error(
+            _(
+                "Version %(version)s was published while you were editing, and changes some of the same text or rules. "
+                "Check the marked changes, then save again.",
+                version=amendment.version,
+            )
+        )
+    return not rebased.needs_review
 
 
-def _update_rows(form: EditorForm, amendment: Amendment) -> str | None:
-    """Load the submitted rows, and add those that the visitor has chosen. Return the id or key of the last one."""
-    changes = form.changes.all_rows
-    rules = form.rule_changes.all_rows
-    amendment.load((row.values for row in changes), (row.values for row in rules))
-
+def _add_chosen_rows(form: EditorForm, amendment: Amendment) -> str | None:
+    """Add the rows that the visitor has chosen. Return the id or key of the last one."""
     added = [
         amendment.add_provision(form.provision.value, form.how.value),
         amendment.add_rule(form.rule.value),
@@ -213,34 +208,20 @@ def _initial_values(start: ProposalOrDraft | None, binding: str) -> dict[str, An
     if start is None:
         return {}
 
-    values = {"written_for": str(start.base_version), "in_force_on": start.in_force_on}
+    values: dict[str, Any] = {"in_force_on": start.in_force_on}
     for name, text in (("title", start.title), ("reasons", start.reasons)):
         _language, binding_text = choose_translation(text, binding)
         values |= {name: binding_text, f"{name}_en": text.en}
     return values
 
 
-def _annex_input(form: AnnexForm, base: AmendmentBase, sector: Text) -> DraftInput:
-    """Build a draft that inserts an annex: its name, a first clause that names the sector, and the entered clauses."""
-    binding = base.text.binding
-    name = form.title.value
-
-    with using_language(binding):
-        title = _("Add the annex “%(name)s”", name=name)
-        scope = _("This annex applies to members in the sector “%(name)s”.", name=localized(sector))
-
-    annex_id = Amendment(base.text, base.rulebook).next_id(ANNEXES)
-    clauses = enumerate([scope, *form.clauses.lines], 1)
-    texts = {annex_id: name} | {f"{annex_id}_{number}": clause for number, clause in clauses}
-    return DraftInput(
-        base_version=base.version,
-        title=text_input(binding, title),
-        reasons=text_input(binding, form.reasons.value),
-        changes=[
-            ChangeInput(kind="insert", id=id, texts=text_input(binding, text))
-            for id, text in texts.items()
-        ],
-    )
+async def _name_earliest_date(page: Page, form: EditorForm) -> None:
+    if not form.has_begun:
+        return
+    if earliest := await page.optional(page.api.proposal_drafts.earliest_effective_date()):
+        day = page.formats.day(earliest.earliest_on)
+        hint = _("If you submit it for a ballot today, the earliest date is %(date)s.", date=day)
+        form.in_force_on.description = f"{form.in_force_on.description}\n{hint}"
 
 
 async def _read_base(page: Page) -> AmendmentBase | None:

@@ -12,10 +12,12 @@ from services.portal.client.amendments.proposal_drafts import (
     TermInput,
     TextInput,
 )
-from services.portal.client.lookups import Provision, Ratio, RulebookRule
+from services.portal.client.lookups import Provision, Ratio, RulebookRule, Term
 from services.portal.client.models import Text
 from services.portal.views.proposals.amendment import (
     ANNEXES,
+    CHANGES,
+    STAYS,
     Amendment,
     ChangeValues,
     ProvisionPosition,
@@ -44,6 +46,43 @@ def text_input(binding: str, text: str, translation: str | None = None) -> TextI
     return TextInput(en=text) if binding == "en" else TextInput(zh=text, en=translation or None)
 
 
+def change_input(row: ChangeValues, binding: str) -> ChangeInput:
+    if row.kind == "repeal":
+        return ChangeInput(kind="repeal", id=row.id)
+
+    texts = text_input(binding, row.texts, row.translation) if row.texts else None
+    if row.kind == "insert":
+        return ChangeInput(kind="insert", id=row.id, texts=texts, parent=row.parent or None)
+    return ChangeInput(kind="replace", id=row.id, texts=texts)
+
+
+def value_input(value: Ratio | Term) -> RatioInput | TermInput:
+    fields = value.model_dump()
+    return RatioInput(**fields) if isinstance(value, Ratio) else TermInput(**fields)
+
+
+def entered_value(row: RuleValues, rule: RulebookRule) -> RatioInput | TermInput | None:
+    """Return the value in a rule's fields, or None if it is incomplete.
+
+    The API takes a switch as a period of one day (on) or none (off).
+    """
+    if isinstance(rule.value, Ratio):
+        if row.numerator is None or row.denominator is None or not row.comparison:
+            return None
+        return RatioInput(
+            numerator=row.numerator,
+            denominator=row.denominator,
+            inclusive=row.comparison == "at_least",
+            of=rule.value.of,
+        )
+
+    if rule.key.startswith(HOLIDAYS_PREFIX):
+        return TermInput(months=0, days=1 if row.is_on else 0)
+    if row.months is None or row.days is None:
+        return None
+    return TermInput(months=row.months, days=row.days)
+
+
 def name_binding_language(binding: str, *fields: Field) -> None:
     """Tell a visitor who reads the page in another language which language to write in."""
     if binding != current_language.get():
@@ -55,13 +94,16 @@ def name_binding_language(binding: str, *fields: Field) -> None:
 class ProvisionChangeRow(FieldGroup):
     """The editor's row that changes, repeals or inserts one provision.
 
-    ``present`` is the provision that the row changes or repeals.
+    ``present`` is the provision that the row changes or repeals, and ``present_items`` are its items.
     """
 
     kind = HiddenField()
     id = HiddenField()
     parent = HiddenField()
     present_en = HiddenField()
+    has_conflict = HiddenField()
+    own_texts = HiddenField()
+    own_texts_en = HiddenField()
     texts = TextAreaField(_l("New wording"), rows=5)
     texts_en = TextAreaField(
         _l("English translation"),
@@ -76,6 +118,7 @@ class ProvisionChangeRow(FieldGroup):
 
     heading = ""
     present: Provision | None = None
+    present_items: Sequence[Provision] = ()
     has_children = False
 
     @property
@@ -88,6 +131,9 @@ class ProvisionChangeRow(FieldGroup):
             texts_en=self.texts_en.value,
             present_en=self.present_en.value,
             translation_fits=self.translation_fits.value,
+            has_conflict=bool(self.has_conflict.value),
+            own_texts=self.own_texts.value,
+            own_texts_en=self.own_texts_en.value,
         )
 
     @property
@@ -99,6 +145,7 @@ class ProvisionChangeRow(FieldGroup):
         kind = self.kind.value
         id = self.id.value
         self.present = amendment.provisions.get(id) if kind != "insert" else None
+        self.present_items = amendment.items_of(id) if self.present else ()
         self.has_children = any(
             provision.parent == id for provision in amendment.provisions.values()
         )
@@ -129,7 +176,8 @@ class ProvisionChangeRow(FieldGroup):
 
     def _insertion_heading(self, amendment: Amendment, labels: dict[str, Text]) -> str:
         """Return the heading that says where a new provision goes."""
-        series, number, _insertion = ProvisionPosition.of(self.id.value)
+        position = ProvisionPosition.of(self.id.value)
+        series = position.series
         predecessor = amendment.predecessor(self.id.value)
         chapter = self.parent.value
 
@@ -142,24 +190,21 @@ class ProvisionChangeRow(FieldGroup):
         if series in labels:
             return _("Add an item to %(provision)s", provision=localized(labels[series]))
         if series.startswith(ANNEXES):
+            clauses = (ProvisionPosition.of(row.id) for row in amendment.changes)
+            number = sum(clause.series == series and clause <= position for clause in clauses)
             return _("Clause %(number)s of the new annex", number=number)
         return _("New provision")
 
-    def to_input(self, binding: str) -> ChangeInput:
-        row = self.values
-        if row.kind == "repeal":
-            return ChangeInput(kind="repeal", id=row.id)
-
-        texts = text_input(binding, row.texts, row.translation)
-        if row.kind == "insert":
-            return ChangeInput(kind="insert", id=row.id, texts=texts, parent=row.parent or None)
-        return ChangeInput(kind="replace", id=row.id, texts=texts)
-
 
 class RuleRow(FieldGroup):
-    """The editor's row that changes one rule: a share, a period or a switch."""
+    """The editor's row that changes one rule: a share, a period or a switch.
+
+    If a changed article states the rule, the author must say whether it stays or changes.
+    """
 
     key = HiddenField()
+    own_value = HiddenField()
+    decision = RadioField(_l("Does your wording change this rule?"))
     comparison = RadioField(
         _l("Threshold"),
         choices={"at_least": _l("At least this share"), "more_than": _l("More than this share")},
@@ -184,12 +229,19 @@ class RuleRow(FieldGroup):
             months=self.months.optional,
             days=self.days.optional,
             is_on=self.is_on.value,
+            decision=self.decision.value,
+            own_value=self.own_value.value,
         )
 
     def set_up(self, rule: RulebookRule) -> None:
         self.rule = rule
         self.heading = rule_name(rule.key)
         self.present_value = describe_rule(rule.key, rule.value)
+
+        if rule.given_by == "text":
+            self._ask_for_decision()
+        else:
+            self.omit(self.decision)
 
         if isinstance(rule.value, Ratio):
             self.omit(self.months, self.days, self.is_on)
@@ -198,36 +250,40 @@ class RuleRow(FieldGroup):
         else:
             self.omit(self.comparison, self.numerator, self.denominator, self.is_on)
 
+    def _ask_for_decision(self) -> None:
+        self.decision.choices = {
+            STAYS: _("No, it stays: %(value)s", value=self.present_value),
+            CHANGES: _("Yes, it changes to:"),
+        }
+        for field in (
+            self.comparison,
+            self.numerator,
+            self.denominator,
+            self.months,
+            self.days,
+            self.is_on,
+        ):
+            field.when = ("decision", CHANGES)
+            field.controller = self.decision
+
     def field_at(self, pointer: Sequence[str]) -> Field | RowsField[Any] | None:
         """Return the field that an API error points to. An error in the value as a whole marks the first number."""
-        numbers = (field for field in (self.numerator, self.days) if field.is_active)
+        numbers = (field for field in (self.numerator, self.days, self.decision) if field.is_active)
         return super().field_at(pointer) or next(numbers, None)
 
     def to_input(self) -> RuleChangeInput:
-        """Return the rule's new value for the API, which takes a switch as a period of one day (on) or none (off)."""
-        value: RatioInput | TermInput
-        if isinstance(self.rule.value, Ratio):
-            value = RatioInput(
-                numerator=self.numerator.value,
-                denominator=self.denominator.value,
-                inclusive=self.comparison.value == "at_least",
-                of=self.rule.value.of,
-            )
-        elif self.is_on.is_active:
-            value = TermInput(months=0, days=1 if self.is_on.value else 0)
-        else:
-            value = TermInput(months=self.months.value, days=self.days.value)
-        return RuleChangeInput(key=self.rule.key, value=value)
+        """Return the rule's value after the amendment. The row must be valid."""
+        entered = None if self.decision.value == STAYS else entered_value(self.values, self.rule)
+        return RuleChangeInput(key=self.rule.key, value=entered or value_input(self.rule.value))
 
 
 class EditorForm(Form):
     """The amendment editor: its rows, the fields that add a row, and the proposal's title and reasons.
 
-    ``base_version`` is the version that the visitor last saw, and ``written_for`` the one that the rows began with.
+    ``base_version`` is the version of the convention for which the rows were written.
     """
 
     base_version = HiddenField()
-    written_for = HiddenField()
     # One step can add several changes. Between 200 and this limit, the form stays usable and shows the API's error.
     changes = RowsField(ProvisionChangeRow, _l("Proposed changes"), max_rows=250, required=False)
     rule_changes = RowsField(RuleRow, _l("Majorities and time limits"), max_rows=50, required=False)
@@ -255,6 +311,12 @@ class EditorForm(Form):
         ),
         required=False,
     )
+
+    def _inputs_to_merge(self) -> dict[str, Field | RowsField[Any]]:
+        """Leave out the rows unless a colleague has saved the draft. Their initial values also follow a new version."""
+        if self.etag.value != self._current_etag:
+            return self.inputs
+        return {name: field for name, field in self.inputs.items() if field.kind != "rows"}
 
     def show(self, amendment: Amendment) -> None:
         """Replace the rows with those of ``amendment``, and reset the fields that add a row."""
@@ -304,7 +366,7 @@ class EditorForm(Form):
             base_version=base_version,
             title=text_input(binding, self.title.value, self.title_en.value),
             reasons=text_input(binding, self.reasons.value, self.reasons_en.value),
-            changes=[row.to_input(binding) for row in self.changes.all_rows],
+            changes=[change_input(row.values, binding) for row in self.changes.all_rows],
             rule_changes=[row.to_input() for row in self.rule_changes.all_rows],
             in_force_on=self.in_force_on.optional,
         )

@@ -157,12 +157,65 @@ async def editor_with_rules(author: PortalClient) -> httpx.Response:
 
 
 TYPED_RULES = {
+    "rule_changes-0-decision": "stays",
+    "rule_changes-1-decision": "changes",
+    "rule_changes-1-comparison": "at_least",
+    "rule_changes-2-decision": "stays",
     **TITLE_AND_REASONS,
     **{f"changes-{n}-texts": "四分之三。" for n in (0, 1)},
     "rule_changes-1-numerator": "3",
     "rule_changes-1-denominator": "4",
     "rule_changes-3-days": "45",
 }
+
+
+async def test_the_author_must_say_whether_each_rule_of_a_changed_article_stays(
+    author: PortalClient,
+) -> None:
+    fields = TITLE_AND_REASONS | {"changes-0-texts": "二分之一。"}
+
+    refused = await author.submit(f"{NEW_DRAFT_PAGE}?provision=art_27", fields)
+
+    assert refused.status_code == 422
+    assert HtmlForm(refused).invalid >= {"rule_changes-0-decision", "rule_changes-1-decision"}
+
+
+async def test_editing_a_draft_asks_again_about_the_rules_that_stayed(author: PortalClient) -> None:
+    draft = await save(author, await editor_with_rules(author), TYPED_RULES)
+
+    values = (await author.open_form(edit_path(draft))).values
+
+    assert [values.get(f"rule_changes-{n}-decision") for n in range(3)] == [None, ["changes"], None]
+
+
+async def test_the_editor_shows_the_items_of_an_article(author: PortalClient) -> None:
+    *_, item = (await author.api.get("/v1/convention/articles/9"))["provisions"]
+
+    shown = await author.text(f"{NEW_DRAFT_PAGE}?provision=art_9")
+
+    assert f"（四） {item['texts']['zh']}" in shown
+
+
+async def test_a_draft_names_the_provisions_that_cite_a_repealed_one(author: PortalClient) -> None:
+    page = await editor_with(author, ("art_12", "replace"), ("art_9", "repeal"))
+
+    draft = await save(
+        author, page, TITLE_AND_REASONS | {"changes-0-texts": "违反第九条的，通报。"}
+    )
+
+    assert "Article 12 cites Article 9." in await author.text(page_of(draft))
+
+
+async def test_removing_an_insertion_does_not_renumber_one_that_is_cited(
+    author: PortalClient,
+) -> None:
+    page = await editor_with(author, ("art_7", "after"), ("art_7", "after"))
+    page = await edit(author, page, remove="changes-0")
+
+    typed = TITLE_AND_REASONS | {"changes-0-texts": "第七条之二自明年起施行。"}
+    refused = await author.send(HtmlForm(page), typed)
+
+    assert "The free number is 第七条之一" in text_of(refused)
 
 
 async def test_a_voting_period_of_zero_days_is_refused_and_can_be_corrected(
@@ -184,8 +237,8 @@ async def test_a_draft_shows_the_rules_of_its_articles_with_their_values_and_eff
 
     shown = await author.text(page_of(draft))
 
-    unchanged_rules = ("at least 1/10", "one member is enough")
-    changed_rules = ("at least 3/4", "45 days")
+    unchanged_rules = ("Unchanged: at least 1/10", "Unchanged: one member is enough")
+    changed_rules = ("“at least 2/3 of all members” to “at least 3/4", "“30 days” to “45 days”")
     effect_on_earlier_ballots = "in the past"
     for value in (*unchanged_rules, *changed_rules, effect_on_earlier_ballots):
         assert value in shown
@@ -197,7 +250,7 @@ async def test_removing_an_article_from_a_draft_removes_its_rules(author: Portal
 
     page = await edit(author, await author.get_page(edit_path(draft)), remove=article_27)
 
-    rules = (await save(author, page))["rule_changes"]
+    rules = (await save(author, page, {"rule_changes-0-decision": "stays"}))["rule_changes"]
     assert [rule["key"] for rule in rules] == ["annex.initiative", "ballot.voting_term"]
 
 
@@ -320,6 +373,49 @@ async def test_an_annex_needs_a_sector(author: PortalClient) -> None:
     assert HtmlForm(await author.submit(ANNEX_PAGE, ANNEX)).invalid >= {"sector"}
 
 
+@pytest.mark.parametrize(
+    "line", ["第一条 明码标价。", "（一）虚构原价；", "一、明码标价。", "1.明码标价。", "2.1 标价"]
+)
+async def test_a_clause_cannot_begin_with_a_number(author: PortalClient, line: str) -> None:
+    refused = await author.submit(ANNEX_PAGE, ANNEX | NEW_SECTOR | {"clauses": f"守法。\n{line}"})
+
+    assert refused.status_code == 422
+    assert HtmlForm(refused).invalid == {"clauses"}
+
+
+async def test_a_clause_can_begin_with_a_quantity_or_a_citation(author: PortalClient) -> None:
+    lines = ["24小时内答复。", "1.5倍赔偿。", "一律实名注册。", "第九条规定的义务不变。"]
+
+    draft = await draft_annex(author, NEW_SECTOR | {"clauses": "\n".join(lines)})
+
+    assert [change["texts"]["zh"] for change in draft["changes"][2:]] == lines
+
+
+async def test_an_annex_can_have_a_translation(author: PortalClient) -> None:
+    english = {
+        "other_sector_en": "Games",
+        "title_en": "Code",
+        "clauses_en": "Register.\nShow odds.",
+    }
+
+    draft = await draft_annex(author, NEW_SECTOR | english)
+
+    assert [change["texts"]["en"] for change in draft["changes"]] == [
+        "Code",
+        "This annex applies to members in the sector “Games”.",
+        "Register.",
+        "Show odds.",
+    ]
+
+
+async def test_the_translation_of_an_annex_needs_a_line_for_each_clause(
+    author: PortalClient,
+) -> None:
+    refused = await author.submit(ANNEX_PAGE, ANNEX | NEW_SECTOR | {"clauses_en": "Register."})
+
+    assert HtmlForm(refused).invalid == {"clauses_en"}
+
+
 async def test_the_first_clause_of_an_annex_names_its_sector(author: PortalClient) -> None:
     sector, drafts = await draft_two_annexes(author)
 
@@ -419,6 +515,20 @@ async def test_a_drafts_effective_date_carries_over_to_the_proposal(author: Port
     assert "as its effective date" in await author.text(page_of(later))
 
 
+async def test_the_forms_name_the_earliest_effective_date_for_a_ballot(
+    author: PortalClient,
+) -> None:
+    today = date.fromisoformat((await author.api.get("/v1/register"))["as_of"])
+    fields = {**TITLE_AND_REASONS, "changes-0-texts": "以后。", "in_force_on": str(today)}
+    draft = await read_saved(
+        author, await author.submit(f"{NEW_DRAFT_PAGE}?provision=art_2", fields)
+    )
+
+    earliest = today + timedelta(days=NOTICE_DAYS + VOTING_DAYS)
+    for path in (edit_path(draft), f"{page_of(draft)}/submission"):
+        assert f"{earliest.day} {earliest:%B %Y}" in await author.text(path)
+
+
 async def test_conflicting_proposals_link_to_each_other(author: PortalClient) -> None:
     draft, _ = await draft_with_effective_date(author, "art_20")
     later = await submit_draft(author, draft)
@@ -432,20 +542,20 @@ async def test_conflicting_proposals_link_to_each_other(author: PortalClient) ->
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def outdated(suite: Suite, scenario: Scenario) -> tuple[Any, Any, Any]:
-    """A proposal and two drafts on Article 11, which another amendment has changed since."""
+async def outdated(suite: Suite, scenario: Scenario) -> tuple[Any, Any]:
+    """A proposal and a draft on Article 11, which another amendment has changed since."""
     author = PortalClient.of_unit(suite, scenario.units[0])
-    submitted, *drafts = [await create_draft(author, "art_11", "我的写法。") for _ in range(3)]
+    submitted, draft = [await create_draft(author, "art_11", "我的写法。") for _ in range(2)]
     proposal = await submit_draft(author, submitted)
     await scenario.amend("art_11")
-    return proposal, *drafts
+    return proposal, draft
 
 
 @pytest.mark.soak
 async def test_an_outdated_proposal_says_why_it_ended_and_offers_to_start_again(
-    author: PortalClient, outdated: tuple[Any, Any, Any]
+    author: PortalClient, outdated: tuple[Any, Any]
 ) -> None:
-    proposal, _, _ = outdated
+    proposal, _ = outdated
 
     assert "another amendment changed the same paragraph" in await author.text(page_of(proposal))
     assert f"{NEW_DRAFT_PAGE}?again={proposal['id']}" in await author.html(page_of(proposal))
@@ -453,29 +563,12 @@ async def test_an_outdated_proposal_says_why_it_ended_and_offers_to_start_again(
 
 @pytest.mark.soak
 async def test_an_outdated_draft_cannot_be_submitted(
-    author: PortalClient, outdated: tuple[Any, Any, Any]
+    author: PortalClient, outdated: tuple[Any, Any]
 ) -> None:
-    _, draft, _ = outdated
+    _, draft = outdated
 
     assert "Submit the proposal" not in await author.text(page_of(draft))
     await author.api.post(f"/v1{page_of(draft)}/submission", expect=409)
-
-
-@pytest.mark.soak
-async def test_an_article_amended_meanwhile_is_shown_before_resubmission(
-    author: PortalClient, outdated: tuple[Any, Any, Any]
-) -> None:
-    proposal, _, draft = outdated
-    newest = (await author.api.get("/v1/convention/versions"))["items"][0]["version"]
-    assert newest > proposal["base_version"]
-
-    for path in (f"{NEW_DRAFT_PAGE}?again={proposal['id']}", edit_path(draft)):
-        page = await edit(author, await author.get_page(path), provision="art_11")
-        assert f"It now reads: 第{proposal['base_version']}版之后的新条文。" in text_of(page)
-
-        resubmitted = await submit_draft(author, await save(author, page))
-        assert resubmitted["base_version"] == newest
-        assert resubmitted["changes"] == proposal["changes"]
 
 
 @pytest.mark.soak

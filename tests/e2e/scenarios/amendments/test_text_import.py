@@ -37,6 +37,11 @@ def row_of(form: HtmlForm, key: str) -> str:
     return next(name for name, value in form.values.items() if value == [key]).removesuffix("key")
 
 
+def three_quarters(form: HtmlForm) -> dict[str, str]:
+    values = {"comparison": "at_least", "numerator": "3", "denominator": "4", "article": "3"}
+    return {f"{row_of(form, 'amendment.adoption')}{name}": value for name, value in values.items()}
+
+
 async def check_import(secretary: PortalClient, text: str) -> httpx.Response:
     return await secretary.submit(PAGE, {"title_en": "Hauliers' Code", "text": text})
 
@@ -47,9 +52,8 @@ async def suite(postgres: TestPostgres) -> AsyncIterator[Suite]:
     async with embedded(postgres) as suite:
         secretary = PortalClient(suite, "s", Role.SECRETARY)
         form = HtmlForm(await check_import(secretary, TEXT))
-        term, majority = row_of(form, "dispute.answer_term"), row_of(form, "amendment.adoption")
-        rules = {f"{term}days": "20", f"{term}article": "2", f"{majority}article": "3"}
-        rules |= {f"{majority}numerator": "3", f"{majority}denominator": "4"}
+        term = row_of(form, "dispute.answer_term")
+        rules = {f"{term}days": "20", f"{term}article": "2", **three_quarters(form)}
         done = await secretary.follow(await secretary.send(form, rules | IMPORT))
         assert "The text has been imported" in text_of(done)
         yield suite
@@ -79,6 +83,25 @@ async def test_rules_set_in_the_import_form_are_tied_to_their_articles(
     assert form.values[f"{row_of(form, 'dispute.answer_term')}article"] == ["2"]
 
 
+async def test_neither_the_majority_nor_its_article_is_preselected_if_the_text_has_a_share(
+    secretary: PortalClient,
+) -> None:
+    form = HtmlForm(await check_import(secretary, TEXT))
+
+    assert [form.values[name] for name in three_quarters(form)] == [[""]] * 4
+
+
+async def test_a_share_that_is_added_after_the_check_stops_the_import(
+    secretary: PortalClient,
+) -> None:
+    form = HtmlForm(await check_import(secretary, TEXT.replace("Three quarters of the", "The")))
+    assert form.values[f"{row_of(form, 'amendment.adoption')}numerator"] != [""]
+
+    refused = await secretary.send(form, {"text": TEXT} | IMPORT)
+
+    assert HtmlForm(refused).invalid >= three_quarters(form).keys()
+
+
 async def test_switches_are_on_or_off_in_the_import_form(secretary: PortalClient) -> None:
     form = HtmlForm(await check_import(secretary, TEXT))
     for key, state in (("organ.four_eyes", "on"), ("holidays.CN", "on")):
@@ -91,7 +114,7 @@ async def import_with_an_unclear_line(secretary: PortalClient, days: str) -> htt
     """Add an unclear line to the checked text, enter a voting period of ``days``, and press Import."""
     form = HtmlForm(await check_import(secretary, TEXT))
     edits: Fields = {"text": f"{form.values['text'][0]}\n? + Who knows.", voting_period(form): days}
-    return await secretary.send(form, edits | IMPORT)
+    return await secretary.send(form, edits | three_quarters(form) | IMPORT)
 
 
 def voting_period(form: HtmlForm) -> str:
@@ -178,7 +201,8 @@ async def test_the_approver_sees_the_imported_text_and_its_differences(
 ) -> None:
     second = PortalClient(suite, "r", Role.REGISTRAR)
     form = HtmlForm(await check_import(secretary, TEXT.replace("rest.", "sleep.")))
-    waiting = (await secretary.send(form, IMPORT)).headers["location"].removeprefix("/en")
+    sent = await secretary.send(form, three_quarters(form) | IMPORT)
+    waiting = sent.headers["location"].removeprefix("/en")
     page = await second.text(waiting)
     assert re.search(r"Rule 1 \(b\) .{0,20}rest\. .{0,20}sleep\.", page)
     assert "(i) before the trip;" in page
