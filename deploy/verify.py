@@ -90,11 +90,35 @@ class RawBallotRecord(NamedTuple):
     votes: bytes
 
 
+class RecordedVote(NamedTuple):
+    """A vote in the record, with its fields in the order of ``_VOTE``."""
+
+    acted_at: str
+    choice: str
+    head: str
+    leaf: str
+    mandate: str
+    salt: str
+    sequence: str
+    unit: str
+
+    def __str__(self) -> str:
+        return f"{self.choice}, cast on {_format_time(self.acted_at)}"
+
+
+class FoundReceipt(NamedTuple):
+    """The vote of a receipt, and the last vote of the same member, which is the one that was counted."""
+
+    vote: RecordedVote
+    counted: RecordedVote
+
+
 @dataclass(slots=True)
 class Verdict:
     """The result of verifying a ballot record.
 
-    ``errors`` lists the first inconsistencies found, and is empty if the record is valid.
+    ``errors`` lists the first inconsistencies found, and is empty if the record is valid. ``votes`` is the number of
+    all votes, and ``counted`` the number of those that no later vote replaced.
     """
 
     errors: list[str] = field(default_factory=list)
@@ -102,9 +126,10 @@ class Verdict:
     outcome: str = ""
     units: int = 0
     votes: int = 0
+    counted: int = 0
     consenting: int = 0
     needed: int = 0
-    receipts: int = 0
+    receipts: list[FoundReceipt] = field(default_factory=list)
     sealed: bool = False
     is_close_checked: bool = False
     period: list[str] = field(default_factory=list)
@@ -303,6 +328,7 @@ def _check_votes(
             last_choices.update(zip(units.split(), choices.split(), strict=True))
 
     verdict.votes = end.place - 1
+    verdict.counted = len(last_choices)
     return bytes.fromhex(end.head), last_choices
 
 
@@ -487,13 +513,16 @@ def _check_receipts(
 ) -> None:
     """Verify that each receipt's vote is in the record, and that the ballot closed when the receipt said it would."""
     for number, receipt in enumerate(receipts, 1):
-        verdict.receipts += 1
         if any(type(receipt.get(name)) is not str for name in _RECEIPT):
             verdict.add_error(f"receipt {number} is malformed")
             continue
 
-        is_recorded = _has_vote(record, receipt, verdict.proposal, opening_hash)
-        verdict.check(is_recorded, f"the vote of receipt {number} is not in the record")
+        vote = _last_vote_with(record, "leaf", receipt["leaf"])
+        if vote and _agrees(receipt, vote, verdict.proposal, opening_hash):
+            counted = _last_vote_with(record, "unit", vote.unit) or vote
+            verdict.receipts.append(FoundReceipt(vote, counted))
+        else:
+            verdict.add_error(f"the vote of receipt {number} is not in the record")
 
         if _states_closing_time(receipt):
             deadline = parse_time(receipt["closes_at"])
@@ -506,23 +535,26 @@ def _check_receipts(
             _check_close(deadline, later_extensions, closing, f"receipt {number}", verdict)
 
 
-def _has_vote(record: RawBallotRecord, receipt: Facts, proposal: str, opening_hash: str) -> bool:
-    """Find the vote with the receipt's hash, and check that the receipt agrees with it and with this ballot."""
-    leaf_offset = record.votes.find(f'"leaf":"{receipt["leaf"]}"'.encode(errors="replace"))
-    begin = record.votes.rfind(b"{", 0, leaf_offset)
-    vote = _VOTE.fullmatch(_item_at(record.votes, begin)) if leaf_offset > 0 else None
-    fields = vote.groups() if vote else [""] * _VOTE.groups
-    acted_at, choice, _head, leaf, mandate, salt, _sequence, unit = fields
+def _last_vote_with(record: RawBallotRecord, name: str, value: str) -> RecordedVote | None:
+    """Return the last vote whose field ``name`` has this value, or None."""
+    offset = record.votes.rfind(f'"{name}":"{value}"'.encode(errors="replace"))
+    if offset < 0:
+        return None
+    vote = _VOTE.fullmatch(_item_at(record.votes, record.votes.rfind(b"{", 0, offset)))
+    return RecordedVote(*vote.groups()) if vote else None
 
+
+def _agrees(receipt: Facts, vote: RecordedVote, proposal: str, opening_hash: str) -> bool:
+    """Check that a receipt agrees with a vote and with this ballot."""
     return bool(
         receipt["proposal_id"] == proposal
         and receipt["opening"] == opening_hash
-        and receipt["unit"] == unit
-        and receipt["choice"] == choice
-        and receipt["salt"] == salt
-        and receipt["mandate"] == mandate
-        and receipt["leaf"] == leaf
-        and _instant(acted_at) == datetime.fromisoformat(receipt["acted_at"])
+        and receipt["unit"] == vote.unit
+        and receipt["choice"] == vote.choice
+        and receipt["salt"] == vote.salt
+        and receipt["mandate"] == vote.mandate
+        and receipt["leaf"] == vote.leaf
+        and _instant(vote.acted_at) == datetime.fromisoformat(receipt["acted_at"])
     )
 
 
@@ -569,8 +601,15 @@ def report(verdict: Verdict) -> Iterator[str]:
         yield "The closing time was not checked. Pass a receipt, or the time in the opening notice with --closes-at."
     yield (
         f"{verdict.consenting} of {verdict.units} units voted in favour, {verdict.needed} were needed: "
-        f"{verdict.outcome}. {verdict.votes} votes counted, {verdict.receipts} receipts found."
+        f"{verdict.outcome}. {verdict.counted} votes counted, "
+        f"{verdict.votes - verdict.counted} replaced by a later vote."
     )
+    for number, (vote, counted) in enumerate(verdict.receipts, 1):
+        if vote == counted:
+            yield f"Receipt {number} was counted: {vote}."
+        else:
+            yield f"Receipt {number} was REPLACED and not counted: {vote}."
+            yield f"  The member's last vote was counted instead: {counted}."
 
 
 def run(
@@ -592,10 +631,16 @@ def run(
 
 
 def main(arguments: Sequence[str]) -> int:
-    """Run ``verify.py RECORD [RECEIPT …] [--seal SEAL] [--closes-at TIME]`` and return the exit status."""
+    """Run ``verify.py RECORD [--receipt FILE …] [--seal SEAL] [--closes-at TIME]`` and return the exit status."""
     parser = ArgumentParser(description="Recount a ballot from its public record.")
     parser.add_argument("record", type=Path)
-    parser.add_argument("receipt", type=Path, nargs="*")
+    parser.add_argument(
+        "--receipt",
+        type=Path,
+        action="append",
+        default=[],
+        help="receipt of a vote; can be repeated",
+    )
     parser.add_argument("--seal", help="expected seal (hash), from the notice of the result")
     parser.add_argument(
         "--closes-at",

@@ -10,6 +10,7 @@ from starlette.responses import RedirectResponse, Response
 from starlette.routing import BaseRoute, Route
 from starlette.types import ASGIApp, Lifespan, Receive, Scope, Send
 
+from deploy.verifier_download import VERIFIER_ROUTE
 from shared.http.app_state import service_state
 from shared.http.docs.site import docs_routes
 from shared.http.errors import problems
@@ -39,6 +40,7 @@ class ServiceDispatcher:
                 *own_routes,
                 Route("/", _to_docs),
                 *health_routes(apps),
+                VERIFIER_ROUTE,
                 *docs_routes(apps, own_errors=errors_in("deploy")),
             ],
             lifespan=_lifespan_of(apps),

@@ -135,6 +135,9 @@ async def notify_of_event(
     Members and officers get a notice in their inbox. Recipients without an inbox get an e-mail instead, if
     ``sends_mail`` is true.
     """
+    if isinstance(event, ConventionPromulgated) and event.is_repeat:
+        return  # the amendment has had its notice, and neither its words nor its day have changed
+
     address = address_in(event)
     is_for_authority = isinstance(event, PendingActAdvanced) and event.role == Role.AUTHORITY
     has_inbox = address is None and not is_for_authority

@@ -30,6 +30,17 @@
   matches_no_less: The schema listed two patterns. The one that stays matches every id that the other matched.
   differences:
   - '*: pattern was ^(ch|art|anx)_[1-9]\d{0,2}(?:-[1-9]\d?)?(?:_[1-9]\d{0,2}(?:-[1-9]\d?)?)?$ and is ^(ch|art|anx)(?:_[1-9]\d{0,2}(?:-[1-9]\d?)?)+$'
+
+- check: events
+  changelog: still published, with `is_repeat`
+  differences:
+  - the frozen schema of the event amendments.convention.promulgated.v1 was edited
+
+- check: events
+  changelog: the title of the amendment that ended a proposal
+  differences:
+  - the frozen schema of the event amendments.proposal.ended.v1 was edited
+
 - check: commands
   changelog: "`gongyue require-data` are removed"
   differences:

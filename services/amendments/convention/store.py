@@ -11,7 +11,20 @@ from functools import cache
 from importlib.resources import files
 from typing import Any
 
-from sqlalchemy import Date, Integer, Row, Select, bindparam, case, exists, func, or_, select
+from sqlalchemy import (
+    Date,
+    Integer,
+    Row,
+    Select,
+    bindparam,
+    case,
+    exists,
+    false,
+    func,
+    or_,
+    select,
+    true,
+)
 
 from services.amendments.convention.domain.changes import BaseVersion
 from services.amendments.convention.domain.interpretation import Interpretation
@@ -311,7 +324,32 @@ _STALE_SINCE = (
 )
 """SQL subquery for the first version after an interpretation that changed its provision or one of the items."""
 
-_INTERPRETATIONS = select(interpretations, _STALE_SINCE)
+_earlier = interpretations.alias("earlier")
+_later = interpretations.alias("later")
+_successors = (
+    select(_earlier.c.id, _earlier.c.superseded_by.label("successor_id"))
+    .where(_earlier.c.superseded_by.is_not(None))
+    .cte("successors", recursive=True)
+)
+_successors = _successors.union_all(
+    select(_successors.c.id, _later.c.superseded_by).where(
+        _later.c.id == _successors.c.successor_id, _later.c.superseded_by.is_not(None)
+    )
+)
+_SUPERSEDED_ON = (
+    select(func.min(_later.c.effective_on))
+    .where(_successors.c.id == interpretations.c.id, _later.c.id == _successors.c.successor_id)
+    .correlate(interpretations)
+    .scalar_subquery()
+)
+"""SQL subquery for the first day on which a successor applies. A successor's own successor can start before it."""
+
+_INTERPRETATIONS = select(
+    interpretations,
+    _STALE_SINCE,
+    _SUPERSEDED_ON.label("superseded_on"),
+    func.coalesce(_SUPERSEDED_ON <= TODAY, false()).label("is_superseded"),
+)
 
 
 @cache
@@ -342,24 +380,16 @@ async def get_interpretation(db: Reader, interpretation_id: str) -> Interpretati
     return from_row(Interpretation, await read_interpretation(db, interpretation_id))
 
 
-_later = interpretations.alias("later")
-
-_CURRENT_INTERPRETATIONS = _INTERPRETATIONS.where(
-    or_(
-        interpretations.c.superseded_by.is_(None),
-        exists().where(
-            _later.c.id == interpretations.c.superseded_by, _later.c.effective_on > TODAY
-        ),
-    )
+_FIRST_DAY_SHOWN = func.coalesce(_ON, func.greatest(interpretations.c.effective_on, TODAY))
+_APPLICABLE_INTERPRETATIONS = _INTERPRETATIONS.where(
+    interpretations.c.effective_on <= _FIRST_DAY_SHOWN,
+    func.coalesce(_SUPERSEDED_ON > _FIRST_DAY_SHOWN, true()),
 ).order_by(interpretations.c.number)
 
 
-async def current_interpretations(db: Reader) -> Sequence[Row[Any]]:
-    """Return the rows of all interpretations that are in effect now or will take effect later.
-
-    A superseded interpretation remains in effect until its successor takes effect.
-    """
-    return await db.rows(_CURRENT_INTERPRETATIONS)
+async def applicable_interpretations(db: Reader, on: date | None = None) -> Sequence[Row[Any]]:
+    """Return the rows of the interpretations that apply on the day ``on``, or else today or on any later day."""
+    return await db.rows(_APPLICABLE_INTERPRETATIONS, on=on)
 
 
 async def last_interpretation_number(tx: Transaction) -> int:

@@ -53,6 +53,7 @@ proposals = Table(
     Column("roll_requested_at", Instant, comment="Real time, not procedure time"),
     Column("created_at", Instant, nullable=False),
     Column("updated_at", Instant, nullable=False),
+    Column("overtaken_by", IdText, comment="The amendment that ended the proposal"),
     CheckConstraint("(tally IS NULL) = (seal IS NULL)", name="sealed_when_counted"),
 )
 Index("ix_proposals_due_at", proposals.c.due_at, postgresql_where=proposals.c.due_at.is_not(None))

@@ -167,6 +167,12 @@ async def record_withdrawal(
     await register.record_changes((member, facts))
 
 
+async def earliest_withdrawal(db: Reader) -> tuple[date, date]:
+    """Return today's date, and the first day on which a withdrawal that a member declares today can take effect."""
+    today = await db.read_today()
+    return today, (await rulebook_in_force(db)).wait(WITHDRAWAL_TERM).day_of_effect(today)
+
+
 async def earliest_dates(db: Reader) -> tuple[date, date]:
     """Return the earliest effective dates of a written withdrawal, and of a merger or dissolution."""
     rulebook = await rulebook_in_force(db)

@@ -4,6 +4,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from services.portal.client.amendments.interpretations import Interpretation
 from services.portal.client.cases.violation_cases import Allegation, CaseFinding
 from services.portal.client.lookups import Convention, Provision
 from services.portal.client.models import Text
@@ -39,11 +40,30 @@ class Quotation:
 
 @dataclass(frozen=True)
 class Charge:
-    """An allegation with the provision and the finding that apply to it."""
+    """An allegation with the provision and the finding that apply to it, and the provision's interpretations."""
 
     allegation: Allegation
     provision: AppliedCitation
     finding: CaseFinding | None
+    interpretations: Sequence[Interpretation] = ()
+
+
+def interpretations_of(provision: str, issued: Sequence[Interpretation]) -> list[Interpretation]:
+    """Return the interpretations of a provision, of its items and of the article that it is an item of, oldest first.
+
+    Replaced ones are included, because they may have applied at the time of the conduct.
+    """
+
+    def contains(outer: str, inner: str) -> bool:
+        return f"{inner}_".startswith(f"{outer}_")
+
+    related = (
+        interpretation
+        for interpretation in issued
+        if contains(provision, interpretation.provision_id)
+        or contains(interpretation.provision_id, provision)
+    )
+    return sorted(related, key=lambda interpretation: interpretation.number)
 
 
 def citations_of(convention: Convention) -> dict[str, Citation]:

@@ -13,12 +13,20 @@ from cachetools import TTLCache
 
 from services.portal.api import Api, Refused, Visitor
 from services.portal.association import CACHE_SECONDS, AssociationCache
+from services.portal.client.amendments.interpretations import Interpretation, InterpretationsApi
 from services.portal.client.cases.violation_cases import Allegation, OutcomeInForce
+from services.portal.client.endpoints import all_pages
 from services.portal.client.lookups import Association, Convention, LookupsApi, Rulebook
 from services.portal.client.models import Text
 from services.portal.officers import OfficerNameCache
 from services.portal.sign_in import SignIn
-from services.portal.web.citations import AppliedCitation, Charge, Citation, citations_of
+from services.portal.web.citations import (
+    AppliedCitation,
+    Charge,
+    Citation,
+    citations_of,
+    interpretations_of,
+)
 from shared.http.load.export_cache import ExportCache
 
 T = TypeVar("T")
@@ -50,10 +58,12 @@ class _VersionCache(Generic[T]):
 
 
 class PublicTexts:
-    """The convention and the rulebook, for labels and choices. They are public, so all visitors share the cache."""
+    """The convention, its interpretations and the rulebook. They are public, so all visitors share the cache."""
 
     def __init__(self, http: httpx.AsyncClient) -> None:
-        self._api = LookupsApi(Api(http, Visitor(), "en"))
+        api = Api(http, Visitor(), "en")
+        self._api = LookupsApi(api)
+        self._interpretations = _VersionCache(lambda _: all_pages(InterpretationsApi(api).listing))
         self._conventions = _VersionCache(self._read_convention)
         self._rulebooks = _VersionCache(self._api.rulebook)
         self._retry_at: dict[int | None, float] = {}
@@ -68,6 +78,13 @@ class PublicTexts:
 
     async def rulebook(self, version: int | None = None) -> Rulebook:
         return await self._rulebooks.get(version)
+
+    async def interpretations(self) -> Sequence[Interpretation]:
+        """Return all interpretations, newest first, or none if they cannot be read."""
+        try:
+            return await self._interpretations.get(None)
+        except Refused:
+            return ()
 
     async def cite(self, provision: str, version: int | None = None) -> Citation:
         """Look up a provision. If the text lacks it or cannot be read, its id is shown instead."""
@@ -105,12 +122,16 @@ class PublicTexts:
             {finding.allegation: finding for finding in standing.findings} if standing else {}
         )
 
+        issued = await self.interpretations() if allegations else ()
+
         charges = []
         for allegation in allegations:
             finding = findings.get(allegation.number)
             provision = finding.provision if finding and finding.provision else allegation.provision
             applied = await self.applied(provision, allegation.convention_version)
-            charges.append(Charge(allegation, applied, finding))
+            charges.append(
+                Charge(allegation, applied, finding, interpretations_of(provision, issued))
+            )
         return tuple(charges)
 
     async def sectors(self) -> dict[str, Text]:
@@ -123,6 +144,7 @@ class PublicTexts:
     def forget(self) -> None:
         """Empty the cache, because the text or the rules have just changed."""
         self._conventions.entries.clear()
+        self._interpretations.entries.clear()
         self._rulebooks.entries.clear()
         self._retry_at.clear()
 

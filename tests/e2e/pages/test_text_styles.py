@@ -1,5 +1,7 @@
 """How Chromium shows the changes in a redline, and commands."""
 
+from types import SimpleNamespace
+
 import pytest
 import pytest_asyncio
 
@@ -15,6 +17,9 @@ CHANGES = {
 }
 LINE = "node => getComputedStyle(node).textDecorationLine"
 SHOWS_LABEL = "node => node.querySelector('.mark').getBoundingClientRect().width > 1"
+CUT_OFF = """nodes => nodes
+    .filter(node => node.getBoundingClientRect().right > 390 || node.scrollWidth > node.clientWidth + 1)
+    .map(node => node.tagName)"""
 SELECTED_TEXT = "node => (getSelection().selectAllChildren(node), getSelection().toString())"
 
 
@@ -77,3 +82,14 @@ async def test_a_long_command_scrolls_instead_of_wrapping(tab):
 
     assert await tab.locator("code").evaluate("node => node.scrollWidth > node.clientWidth")
     assert await tab.evaluate("document.documentElement.scrollWidth") == 390
+
+
+async def test_nothing_in_the_instructions_for_a_recount_is_cut_off(tab):
+    proposal = SimpleNamespace(
+        record_url="/record", has_ballot=True, seal="0f" * 32, announced_closes_at=None
+    )
+    await show(tab, macros_of("proposals/ballot.html").public_record(proposal, None), "proposals")
+
+    await tab.click("summary")
+
+    assert await tab.locator("details, details *").evaluate_all(CUT_OFF) == []

@@ -179,11 +179,14 @@ class Paperwork:
 
     async def observe_holidays(self) -> None:
         """Adopt the rule that a deadline on a day off moves to the next working day."""
+        await self.change_rule("holidays.CN", days=1)
+
+    async def change_rule(self, key: str, *, days: int) -> None:
         interpretation = {
             "provision_id": "art_30",
             "text": {"zh": "期限遇休息日顺延。"},
             "reasons": {"zh": "便于办理。"},
-            "rule_changes": [{"key": "holidays.CN", "value": {"days": 1}}],
+            "rule_changes": [{"key": key, "value": {"days": days}}],
         }
         request = await self.secretary.post("/v1/interpretations", interpretation, 409)
         await self.scenario.with_role(Role.REGISTRAR).approve(request)
@@ -319,6 +322,15 @@ class Paperwork:
             await self.scenario.unit(place).request("PUT", f"{path}/vote", choice, expect=200)
         await self.scenario.advance_days(31)
         return path
+
+    async def adopt_unanimously(self, *proposals: Json) -> None:
+        """Let all members vote for proposals that were just submitted, and wait for the count, even over holidays."""
+        await self.scenario.advance_days(26)
+        for proposal in proposals:
+            vote = f"{path_of(proposal)}/vote"
+            for place in range(len(MEMBERS)):
+                await self.scenario.unit(place).request("PUT", vote, {"choice": "for"}, expect=200)
+        await self.scenario.advance_days(41)
 
     async def _adopt(self, fields: Json, number: str | None = None) -> Json:
         """Adopt an amendment, and promulgate it."""

@@ -31,6 +31,17 @@ class PortalClient:
         """Return a portal client for the legal representative of the imported member ``unit``."""
         return cls(suite, f"dev:{unit}", member=unit)
 
+    @classmethod
+    async def of_caller(cls, suite: Suite, caller: Caller) -> "PortalClient":
+        """Return a portal client for the officer who uses the API client ``caller``."""
+        sent = (await caller.request("GET", "/v1/me")).request.headers
+        token = sent["Authorization"].removeprefix("Bearer ")
+
+        client = cls(suite)
+        client.api = caller
+        client._headers = {"Cookie": f"{ACCESS_TOKEN_COOKIE}={token}"}
+        return client
+
     async def get(self, address: str) -> httpx.Response:
         """GET a URL that a page links to. Raise an exception unless the response is successful."""
         return (await self._http.get(address, headers=self._headers)).raise_for_status()

@@ -274,6 +274,10 @@ async def read_record(world: World) -> Request:
     return Request("GET", f"{path_of(await adopted_proposal(world))}/record", Who.PUBLIC)
 
 
+async def read_promulgation_days(world: World) -> Request:
+    return Request("GET", f"{path_of(await adopted_proposal(world))}/promulgation", Who.SECRETARY)
+
+
 async def promulgate_proposal(world: World) -> Request:
     return Request(
         "POST", f"{path_of(await adopted_proposal(world))}/promulgation", Who.SECRETARY, {}
@@ -314,5 +318,6 @@ PROPOSAL_REQUESTS = (
     list_own_votes,
     list_votes_of_unit,
     read_record,
+    read_promulgation_days,
     promulgate_proposal,
 )

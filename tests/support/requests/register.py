@@ -129,6 +129,10 @@ async def annul_imported_entries(world: World) -> Request:
     return post(f"/v1/imports/{world.import_id}/annulment", Who.REGISTRAR, json)
 
 
+async def read_earliest_withdrawal(_: World) -> Request:
+    return get("/v1/endings/earliest-withdrawal")
+
+
 async def read_earliest_endings(_: World) -> Request:
     return get("/v1/endings/earliest-dates", Who.REGISTRAR)
 
@@ -175,4 +179,5 @@ REGISTER_REQUESTS = (
     list_imported_entries,
     annul_imported_entries,
     read_earliest_endings,
+    read_earliest_withdrawal,
 )

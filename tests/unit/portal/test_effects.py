@@ -5,7 +5,9 @@ from datetime import date
 
 import pytest
 
+from services.portal.client.amendments.proposals import PromulgationDays
 from services.portal.client.lookups import RulebookRule, Term
+from services.portal.client.membership.endings import EarliestWithdrawal
 from services.portal.views.cases.effects import (
     RulingChoices,
     RulingContext,
@@ -13,7 +15,7 @@ from services.portal.views.cases.effects import (
     describe_decision,
     describe_publication,
 )
-from services.portal.views.members.effects import NOTICE, describe_withdrawal
+from services.portal.views.members.effects import describe_withdrawal
 from services.portal.views.proposals.effects import describe_promulgation
 from services.portal.web.effects import last_day_of
 from services.portal.web.formats import Formats
@@ -37,7 +39,11 @@ EXPELLED = replace(CASE, measure="cancellation", is_member=False, has_ended_memb
 def notice_of(days, shortest_days=None):
     term = Term(months=0, days=days)
     return RulebookRule(
-        key=NOTICE, value=term, article="28", given_by="house", shortest_days=shortest_days
+        key="withdrawal.notice_term",
+        value=term,
+        article="28",
+        given_by="house",
+        shortest_days=shortest_days,
     )
 
 
@@ -111,41 +117,40 @@ def test_a_result_without_a_breach_accuses_nobody():
 
 
 @pytest.mark.parametrize(
-    ("voted", "entered", "expected"),
+    ("earliest", "entered", "expected"),
     [
-        (None, None, "takes effect today."),
-        (None, 20, "takes effect on 20 May 2027."),
-        (None, 5, "5 May 2027 is in the past."),
-        (20, None, "takes effect on 20 May 2027."),
-        (5, None, "takes effect today."),
+        (6, None, "takes effect today."),
+        (6, 20, "takes effect on 20 May 2027."),
+        (10, None, "takes effect on 10 May 2027."),
+        (10, 9, "cannot take effect on 9 May 2027."),
+        (10, 21, "on a day from 10 May 2027 to 20 May 2027."),
+        (20, 21, "only on 20 May 2027."),
     ],
 )
-def test_an_amendment_takes_effect_on_the_voted_day_or_the_entered_one(voted, entered, expected):
-    sentences = describe_promulgation(
-        "T", voted_on=may(voted), entered_on=may(entered), today=TODAY, formats=FORMATS
-    )
+def test_an_amendment_takes_effect_on_the_earliest_day_or_a_possible_one(
+    earliest, entered, expected
+):
+    days = PromulgationDays(as_of=TODAY, earliest_on=may(earliest), latest_on=may(20))
 
-    assert expected in sentences[0]
+    assert expected in " ".join(describe_promulgation("T", may(entered), days, FORMATS))
 
 
 @pytest.mark.parametrize(
-    ("notice_days", "day", "expected"),
+    ("earliest", "day", "expected"),
     [
-        (0, None, "X ends today"),
-        (0, 6, "X ends today"),
-        (0, 7, "X is set to end on 7 May 2027."),
-        (0, 5, "5 May 2027 is in the past."),
-        (10, None, "X ends after the notice period of 10 days"),
-        (10, 16, "16 May 2027 is within the notice period of 10 days."),
-        (10, 17, "X is set to end on 17 May 2027."),
+        (6, None, "X ends today"),
+        (6, 6, "X ends today"),
+        (6, 7, "X is set to end on 7 May 2027."),
+        (6, 5, "5 May 2027 is in the past."),
+        (17, None, "X is set to end on 17 May 2027."),
+        (17, 16, "the earliest date is 17 May 2027."),
+        (17, 17, "X is set to end on 17 May 2027."),
     ],
 )
-def test_a_withdrawal_respects_the_notice_period(notice_days, day, expected):
-    sentence = describe_withdrawal(
-        "X", may(day), notice=notice_of(notice_days), today=TODAY, formats=FORMATS
-    )
+def test_a_withdrawal_respects_the_notice_period(earliest, day, expected):
+    days = EarliestWithdrawal(as_of=TODAY, earliest_on=may(earliest))
 
-    assert expected in sentence
+    assert expected in describe_withdrawal("X", may(day), days, FORMATS)
 
 
 def test_a_time_limit_lasts_at_least_its_minimum():

@@ -33,6 +33,10 @@ IsOlder = Annotated[
         description="True if the English text is outdated: it translates an earlier Chinese wording."
     ),
 ]
+SupersededOn = Annotated[
+    date | None,
+    Field(description="The first day on which a later interpretation applies instead, if any."),
+]
 
 
 class Translate(Body):
@@ -75,6 +79,7 @@ class InterpretationBesideOut(View):
             description="The first version that changed the provision after the interpretation was issued, if any."
         ),
     ]
+    superseded_on: SupersededOn = None
 
 
 class ProvisionOut(View):
@@ -104,7 +109,7 @@ def provisions_out(
     """Build the response models for ``provisions`` of ``version``, each with its interpretations.
 
     ``versions`` are all versions of the convention, used to find where each provision last changed. ``interpretations``
-    are the rows of all current interpretations.
+    are the rows of the interpretations to show.
     """
     text = version.text
     last_changed_in = changed_in(versions, version.number)

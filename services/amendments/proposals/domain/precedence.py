@@ -9,6 +9,7 @@ from typing import Literal
 from zoneinfo import ZoneInfo
 
 from services.amendments.convention.domain.changes import BaseVersion
+from services.amendments.convention.domain.version import Version
 from services.amendments.convention.errors import ChangesNotApplicable
 from services.amendments.proposals.domain.lifecycle import ProposalStatus
 from services.amendments.proposals.domain.proposal import Proposal
@@ -104,6 +105,34 @@ def gives_way(entered: Proposal, rival: Proposal) -> bool:
     if rival.status is ProposalStatus.GATHERING:
         return is_misprint
     return not rival.awaits_objections
+
+
+def find_overtaking_source(
+    proposal: Proposal, versions: Sequence[Version], rulebook: Rulebook
+) -> str | None:
+    """Return the id of the first amendment after whose publication ``proposal`` could not be applied, or None.
+
+    ``versions`` are all versions, oldest first. One publication consists of an amendment's own version and the
+    scheduled versions that were published again after it.
+    """
+    known = [version for version in versions if version.number <= proposal.base_version]
+    amendment = Amendment(proposal.draft, known[-1].text)
+    rule_keys = {rule.key for rule in proposal.draft.rule_changes}
+
+    sources = {version.source for version in known}
+    publications: list[list[Version]] = []
+    for version in versions[len(known) :]:
+        if version.source not in sources or not publications:
+            sources.add(version.source)
+            publications.append([])
+        publications[-1].append(version)
+
+    for publication in publications:
+        own = publication[0]
+        latest = BaseVersion(publication[-1].number, publication[-1].text, rulebook)
+        if rule_keys.intersection(own.changed) or not amendment.fits(latest):
+            return own.source
+    return None
 
 
 def _rank(proposal: Proposal) -> tuple[int, datetime, str]:

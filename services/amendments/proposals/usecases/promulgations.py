@@ -1,6 +1,7 @@
 """Manual and automatic publication of adopted amendments as new versions of the convention (Art. 26, 27, 31)."""
 
-from datetime import date
+from dataclasses import dataclass
+from datetime import date, datetime
 
 from services.amendments.convention import store as convention
 from services.amendments.convention.domain.changes import BY_BALLOT
@@ -31,13 +32,23 @@ from shared.contracts.amendments import (
     ProposalPromulgationDue,
     ProposalPromulgationOverdue,
 )
-from shared.db.transaction import Transaction
+from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, subject_of
 from shared.kernel.document_numbers import Series
 from shared.kernel.time_limits import civil_day, end_of
 from shared.kernel.versions import ExpectedVersions
 from shared.stores.document_numbers import claim_number
 from shared.stores.rulebook.rulebooks import rulebook_in_force
+
+
+@dataclass(frozen=True, slots=True)
+class PromulgationPlan:
+    """A publication that is possible ``today``, with the first and the last day on which it can take effect."""
+
+    promulgation: Promulgation
+    today: date
+    earliest_on: date
+    latest_on: date
 
 
 async def promulgate(
@@ -50,31 +61,48 @@ async def promulgate(
 ) -> Proposal:
     """Publish an adopted amendment at a secretary's request, before it would take effect automatically.
 
-    ``in_force_on`` defaults to the date specified in the proposal, or to today. Raises ``NotAllowedNow``,
+    ``in_force_on`` defaults to the earliest possible day. Raises ``NotAllowedNow``,
     ``ProposerPromulgates``, ``OtherProposalFirst``, ``BackDated`` or ``InForceTooLate``.
     """
     await convention.lock_convention(tx)
     proposal = await proposals.lock_proposal(tx, proposal_id)
 
     expected.check(proposal.version)
-    PROPOSAL.after(proposal.status_at(tx.now), ProposalAction.PROMULGATION)  # raises NotAllowedNow
-    involvement = await proposals.involvement_of(tx, proposal_id, subject_of(actor))
-    involvement.check_may_promulgate()
-    if rival := await find_blocking_proposal(tx, proposal):
-        raise OtherProposalFirst(proposal_id=rival.id)
-
-    promulgation = await _load_promulgation(tx, proposal)
-    earliest, latest = effective_date_range(proposal, tx.today, await rulebook_in_force(tx))
-    day = in_force_on or earliest
-    # ``first_day`` delays a date until the versions that the amendment builds on are in force.
-    check_in_force_on(day, promulgation.first_day(earliest), promulgation.first_day(latest))
+    plan = await plan_promulgation(tx, proposal, actor, tx.now)
+    day = in_force_on or plan.earliest_on
+    check_in_force_on(day, plan.earliest_on, plan.latest_on)
 
     if document_number:
         proposal.document_number = await claim_number(
             tx, Series.PROMULGATIONS, proposal.id, document_number
         )
-    await _publish(tx, proposal, promulgation, day)
+    await _publish(tx, proposal, plan.promulgation, day)
     return proposal
+
+
+async def plan_promulgation(
+    db: Reader, proposal: Proposal, actor: Actor, now: datetime
+) -> PromulgationPlan:
+    """Check that ``actor`` can publish the amendment now, and work out the days on which it can take effect.
+
+    Raises ``NotAllowedNow``, ``ProposerPromulgates`` or ``OtherProposalFirst``.
+    """
+    PROPOSAL.after(proposal.status_at(now), ProposalAction.PROMULGATION)  # raises NotAllowedNow
+    involvement = await proposals.involvement_of(db, proposal.id, subject_of(actor))
+    involvement.check_may_promulgate()
+    if rival := blocking_rival(proposal, await rivals_of(db, proposal), now):
+        raise OtherProposalFirst(proposal_id=rival.id)
+
+    promulgation = await _load_promulgation(db, proposal)
+    today = civil_day(now, db.zone)
+    earliest, latest = effective_date_range(proposal, today, await rulebook_in_force(db))
+    # ``first_day`` delays a date until the versions that the amendment builds on are in force.
+    return PromulgationPlan(
+        promulgation,
+        today=today,
+        earliest_on=promulgation.first_day(earliest),
+        latest_on=promulgation.first_day(latest),
+    )
 
 
 async def take_effect(tx: Transaction, proposal: Proposal) -> bool:
@@ -158,11 +186,11 @@ async def postpone(tx: Transaction, proposal: Proposal, other: Proposal) -> bool
     return True
 
 
-async def _load_promulgation(tx: Transaction, proposal: Proposal) -> Promulgation:
-    versions = await convention.all_versions(tx)
+async def _load_promulgation(db: Reader, proposal: Proposal) -> Promulgation:
+    versions = await convention.all_versions(db)
     origin = next(version for version in versions if version.number == proposal.base_version)
     return Promulgation(
-        Amendment(proposal.draft, origin.text), await convention.get_base(tx), versions
+        Amendment(proposal.draft, origin.text), await convention.get_base(db), versions
     )
 
 
@@ -188,7 +216,7 @@ async def _publish(
     )
     new_versions, replaced = promulgation.build_versions(head)
     for version in new_versions:
-        await publish_version(tx, version, "amendment")
+        await publish_version(tx, version, "amendment", is_repeat=version.source != proposal.id)
     for version in replaced:
         await convention.save_version(tx, version)
         await convention.set_reminder(tx, version.number, None)

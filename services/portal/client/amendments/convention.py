@@ -3,6 +3,7 @@
 from datetime import date, datetime
 from typing import Literal
 
+from services.portal.client.amendments.interpretations import InterpretationNote
 from services.portal.client.amendments.proposal_drafts import RatioInput, TermInput, TextInput
 from services.portal.client.amendments.redlines import Redline
 from services.portal.client.endpoints import Endpoints, non_empty_fields
@@ -11,16 +12,6 @@ from services.portal.client.models import Input, Listing, Model, Text
 from shared.http.lists.paging import MAX_PAGE_SIZE
 
 FileType = Literal["text/markdown", "application/akn+xml", "text/plain"]
-
-
-class InterpretationNote(Model):
-    """A current interpretation, as it is shown beside its provision."""
-
-    id: str
-    number: int
-    text: Text
-    effective_on: date
-    stale_since: int | None
 
 
 class AnnotatedProvision(Provision):

@@ -1,27 +1,37 @@
 """The association's interpretations of the convention, which can also change house rules."""
 
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 
 from services.portal.client.amendments.proposal_drafts import RuleChangeInput, TextInput
 from services.portal.client.endpoints import Endpoints
 from services.portal.client.models import Input, Listing, Model, Text
 
 
-class Interpretation(Model):
-    """An interpretation of a provision.
+class InterpretationNote(Model):
+    """An interpretation, as it is shown beside its provision.
 
     ``stale_since`` is the first later version of the convention that changed the provision.
     """
 
     id: str
     number: int
+    text: Text
+    effective_on: date
+    stale_since: int | None
+    superseded_on: date | None
+
+    @property
+    def last_day(self) -> date | None:
+        """The last day on which it applies. That is before ``effective_on`` if it was replaced before it began."""
+        return self.superseded_on - timedelta(days=1) if self.superseded_on else None
+
+
+class Interpretation(InterpretationNote):
     provision_id: str
     convention_version: int
-    text: Text
     reasons: Text
-    effective_on: date
     in_own_case: bool
-    stale_since: int | None
+    is_superseded: bool
     supersedes: str | None
     superseded_by: str | None
     issued_at: datetime

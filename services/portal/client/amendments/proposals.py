@@ -108,6 +108,8 @@ class Proposal(ProposalOrDraft):
     voters_without_access: int | None = None
     may_lack_votes: bool = False
     is_held: bool = False
+    waits_for: str | None = None
+    overtaken_by: str | None = None
 
     @property
     def has_ballot(self) -> bool:
@@ -124,6 +126,14 @@ class Proposal(ProposalOrDraft):
     @property
     def missing_seconders(self) -> int:
         return max(1, (self.needed.needed or 0) - self.supporters)
+
+
+class PromulgationDays(Model):
+    """The days on which an amendment can take effect if it is published today (``as_of``)."""
+
+    as_of: date
+    earliest_on: date
+    latest_on: date
 
 
 class OpenBallots(Model):
@@ -202,6 +212,9 @@ class ProposalsApi(Endpoints):
     async def extend(self, id: str, last_day: date, reason: str) -> None:
         body = {"last_day": last_day, "reason": reason}
         await self._request("POST", "proposals", id, "extension", body=body)
+
+    async def promulgation_days(self, id: str) -> PromulgationDays:
+        return await self._get(PromulgationDays, "proposals", id, "promulgation")
 
     async def publish(self, id: str, in_force_on: date | None, number: str) -> None:
         body = non_empty_fields(in_force_on=in_force_on, document_number=number)

@@ -50,12 +50,20 @@ class EarliestEndings(Model):
     merger_or_dissolution_on: date
 
 
+class EarliestWithdrawal(Model):
+    as_of: date
+    earliest_on: date
+
+
 class EndingsApi(Endpoints):
     async def listing(self, cursor: str | None = None) -> Listing[Ending]:
         return await self._get(Listing[Ending], "endings", cursor=cursor)
 
     async def earliest(self) -> EarliestEndings:
         return await self._get(EarliestEndings, "endings", "earliest-dates")
+
+    async def earliest_withdrawal(self) -> EarliestWithdrawal:
+        return await self._get(EarliestWithdrawal, "endings", "earliest-withdrawal")
 
     async def get(self, id: str) -> Ending:
         return await self._get(Ending, "endings", id)

@@ -112,6 +112,7 @@ async def new_interpretation(
     if await form.is_valid():
         with form.sending() as api:
             issued = await api.interpretations.issue(form.body(supersedes))
+            page.site.texts.forget()
             return page.redirect(f"interpretations/{issued.id}", NEW.done)
 
     return await page.render_form(form, NEW, back, "interpretations/form.html", earlier=earlier)

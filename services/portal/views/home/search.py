@@ -1,11 +1,14 @@
-"""One search over pages, Help, members, circulars, messages, requests, applications, documents with a number, and the convention."""
+"""One search over pages, Help, members, circulars, messages, requests, applications, documents with a number, the convention
+and its interpretations.
+"""
 
 import asyncio
-from collections.abc import Awaitable, Callable, Collection
+from collections.abc import Awaitable, Callable, Collection, Sequence
 from typing import TypeVar
 
 from fastapi import APIRouter, Response
 
+from services.portal.client.amendments.interpretations import Interpretation
 from services.portal.client.lookups import Convention
 from services.portal.client.models import Items
 from services.portal.views.cases.results import standing_labels
@@ -69,6 +72,7 @@ async def search(page: CurrentPage, q: str = "") -> Response:
     )
 
     words = _folded(q).split()
+    interpretations = await page.site.texts.interpretations() if words else ()
     links = {link.path: link for section in page.menu for link in section.links}
     return await page.render(
         "home/search.html",
@@ -87,6 +91,7 @@ async def search(page: CurrentPage, q: str = "") -> Response:
         standings=standing_labels(page, results),
         proposals=proposals,
         provisions=provisions_with(words, text)[:MAX_HITS] if text and words else [],
+        interpretations=interpretations_with(words, interpretations)[:MAX_HITS],
     )
 
 
@@ -125,6 +130,19 @@ def provisions_with(words: list[str], convention: Convention) -> list[Citation]:
         if citation.id == f"art_{number}" or _matches(words, " ".join(filter(None, texts))):
             citations.append(citation)
     return citations
+
+
+def interpretations_with(
+    words: list[str], issued: Sequence[Interpretation]
+) -> list[Interpretation]:
+    """Find the interpretations whose text or reasons have all the words."""
+    found = []
+    for interpretation in issued:
+        text = interpretation.text
+        reasons = interpretation.reasons
+        if _matches(words, " ".join(filter(None, (text.zh, text.en, reasons.zh, reasons.en)))):
+            found.append(interpretation)
+    return found
 
 
 def _matches(words: list[str], text: str) -> bool:

@@ -8,25 +8,19 @@ from datetime import date
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.lookups import RulebookRule
+from services.portal.client.membership.endings import EarliestWithdrawal
 from services.portal.client.membership.members import Member
 from services.portal.web.effects import (
     EffectPage,
     EffectPreview,
     effect_response,
-    last_day_of,
     past_date_warning,
-    read_today,
-    rule_in,
 )
 from services.portal.web.formats import Formats
 from services.portal.web.i18n import _, localized
 from services.portal.web.params import OptionalDate
-from services.portal.web.rules import describe_rule
 
 router = APIRouter(prefix="/members")
-
-NOTICE = "withdrawal.notice_term"
 
 
 @router.get("/{id}/withdrawal/effect")
@@ -34,17 +28,11 @@ async def withdrawal_effect(
     page: EffectPage, id: str, effective_on: OptionalDate = None
 ) -> Response:
     page.require("member")
-    member, rulebook, today = await asyncio.gather(
-        page.api.members.get(id), page.api.lookups.rulebook(), read_today(page)
+    member, earliest = await asyncio.gather(
+        page.api.members.get(id), page.api.endings.earliest_withdrawal()
     )
 
-    sentence = describe_withdrawal(
-        localized(member.name),
-        effective_on,
-        notice=rule_in(rulebook, NOTICE),
-        today=today,
-        formats=page.formats,
-    )
+    sentence = describe_withdrawal(localized(member.name), effective_on, earliest, page.formats)
     return effect_response([sentence])
 
 
@@ -58,28 +46,17 @@ def withdrawal_preview(member: Member) -> EffectPreview:
 
 
 def describe_withdrawal(
-    name: str, day: date | None, *, notice: RulebookRule, today: date, formats: Formats
+    name: str, entered_on: date | None, earliest: EarliestWithdrawal, formats: Formats
 ) -> str:
-    """Describe a withdrawal on ``day``. The end of a notice period is not named, because holidays can move it."""
-    if day and day < today:
+    day = entered_on or earliest.earliest_on
+    if day < earliest.as_of:
         return past_date_warning(day, formats)
-
-    notice_until = last_day_of(notice, today)
-    has_notice = notice_until > today
-    term = describe_rule(notice.key, notice.value)
-    if has_notice and day is None:
+    if day < earliest.earliest_on:
         return _(
-            "Membership of %(name)s ends after the notice period of %(term)s, which starts today.",
-            name=name,
-            term=term,
-        )
-    if has_notice and day and day <= notice_until:
-        return _(
-            "%(date)s is within the notice period of %(term)s. Go back and change the date.",
-            date=formats.day(day),
-            term=term,
+            "Because of the notice period, the earliest date is %(date)s. Go back and change the date.",
+            date=formats.day(earliest.earliest_on),
         )
 
-    if day is None or day == today:
+    if day == earliest.as_of:
         return _("Membership of %(name)s ends today, as soon as you confirm.", name=name)
     return _("Membership of %(name)s is set to end on %(date)s.", name=name, date=formats.day(day))

@@ -1,18 +1,11 @@
 """What the publication of an amendment will do, as its confirmation says it."""
 
-import asyncio
 from datetime import date
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.amendments.proposals import Proposal
-from services.portal.web.effects import (
-    EffectPage,
-    EffectPreview,
-    effect_response,
-    past_date_warning,
-    read_today,
-)
+from services.portal.client.amendments.proposals import PromulgationDays, Proposal
+from services.portal.web.effects import EffectPage, EffectPreview, effect_response
 from services.portal.web.formats import Formats
 from services.portal.web.i18n import _, localized
 from services.portal.web.params import OptionalDate
@@ -24,36 +17,48 @@ router = APIRouter(prefix="/proposals")
 async def promulgation_effect(
     page: EffectPage, id: str, in_force_on: OptionalDate = None
 ) -> Response:
-    proposal, today = await asyncio.gather(page.api.proposals.get(id), read_today(page))
+    proposal = await page.api.proposals.get(id)
+    if "promulgation" not in proposal.allowed_actions:  # the form can be days old
+        return effect_response([_("The amendment cannot be published now. Go back to its page.")])
 
-    sentences = describe_promulgation(
-        localized(proposal.title),
-        voted_on=proposal.in_force_on,
-        entered_on=in_force_on,
-        today=today,
-        formats=page.formats,
+    days = await page.api.proposals.promulgation_days(id)
+    return effect_response(
+        describe_promulgation(localized(proposal.title), in_force_on, days, page.formats)
     )
-    return effect_response(sentences)
 
 
 def promulgation_preview(proposal: Proposal) -> EffectPreview:
     fallback = _(
         "The amendment “%(title)s” is published to all members, which cannot be undone. Unless a later date is set, "
-        "it takes effect today.",
+        "it takes effect as early as possible, which can be today.",
         title=localized(proposal.title),
     )
     return EffectPreview(fallback, fields=["in_force_on"])
 
 
-def describe_promulgation(
-    title: str, *, voted_on: date | None, entered_on: date | None, today: date, formats: Formats
-) -> list[str]:
-    """Describe the publication. ``voted_on`` is the effective date in the proposal, which binds unless it has passed."""
-    day = max(voted_on, today) if voted_on else entered_on or today
-    if day < today:
-        return [past_date_warning(day, formats)]
+def describe_possible_days(days: PromulgationDays, formats: Formats) -> str:
+    first = formats.day(days.earliest_on)
+    if days.earliest_on == days.latest_on:
+        return _("It can take effect only on %(date)s.", date=first)
+    return _(
+        "It can take effect on a day from %(first)s to %(last)s.",
+        first=first,
+        last=formats.day(days.latest_on),
+    )
 
-    if day == today:
+
+def describe_promulgation(
+    title: str, entered_on: date | None, days: PromulgationDays, formats: Formats
+) -> list[str]:
+    day = entered_on or days.earliest_on
+    if not days.earliest_on <= day <= days.latest_on:
+        warning = _(
+            "The amendment cannot take effect on %(date)s. Go back and change the date.",
+            date=formats.day(day),
+        )
+        return [warning, describe_possible_days(days, formats)]
+
+    if day == days.as_of:
         effect = _("The amendment “%(title)s” takes effect today.", title=title)
     else:
         effect = _(

@@ -14,7 +14,7 @@ from services.portal.views.documents.numbers import (
     suggested_document_number,
 )
 from services.portal.views.proposals.content import can_propose, can_see_conflicts, changes_of
-from services.portal.views.proposals.effects import promulgation_preview
+from services.portal.views.proposals.effects import describe_possible_days, promulgation_preview
 from services.portal.views.proposals.squares import picture_of
 from services.portal.views.proposals.stages import stages_of
 from services.portal.web.fields import DateField, RadioField, TextAreaField
@@ -134,11 +134,7 @@ class ExtensionForm(Form):
 
 class PublicationForm(Form):
     merges = False
-    in_force_on = DateField(
-        _lp("amendment", "Effective date"),
-        _l("Leave blank for it to take effect today."),
-        required=False,
-    )
+    in_force_on = DateField(_lp("amendment", "Effective date"), required=False)
     document_number = promulgation_number_field()
 
 
@@ -177,8 +173,12 @@ async def proposal_page(page: CurrentPage, id: str) -> Response:
         # A link that proves that the ballot's result is in the public log.
         return await page.proof_link(f"ballot/{id}") if proposal.record_url else None
 
-    effect, proof, conflicts = await asyncio.gather(
-        read_effect(), read_proof(), _conflicts_of(page, proposal)
+    async def read_winner() -> Proposal | None:
+        winner_id = proposal.overtaken_by
+        return await page.optional(api.get(winner_id)) if winner_id else None
+
+    effect, proof, conflicts, winner = await asyncio.gather(
+        read_effect(), read_proof(), _conflicts_of(page, proposal), read_winner()
     )
 
     return await page.render(
@@ -186,6 +186,7 @@ async def proposal_page(page: CurrentPage, id: str) -> Response:
         proposal=proposal,
         changes=await changes_of(page, proposal, redline, effect),
         conflicts=conflicts,
+        winner=winner,
         proof=proof,
         stages=stages_of(proposal),
         picture=picture_of(proposal),
@@ -198,8 +199,9 @@ async def proposal_page(page: CurrentPage, id: str) -> Response:
 
 @router.get("/{id}/receipt.json")
 async def vote_receipt(page: CurrentPage, id: str) -> Response:
-    """Download the receipt of the vote that counts, for ``gongyue verify``."""
+    """Download the receipt of the vote that counts, for the recount."""
     latest = json.loads(await page.api.proposals.own_votes(id))["items"][0]
+    del latest["counts"]  # a later vote would make it untrue
     return page.download(json.dumps(latest).encode(), "receipt.json", "application/json")
 
 
@@ -266,6 +268,12 @@ async def publish_amendment(page: CurrentPage, id: str) -> Response:
     form = await page.form(PublicationForm, proposal, "promulgation", document_number=number)
     if proposal.in_force_on:  # the members have voted on this date
         form.omit(form.in_force_on)
+    elif "promulgation" in proposal.allowed_actions:
+        days = await page.api.proposals.promulgation_days(id)
+        form.in_force_on.description = _(
+            "%(days)s Leave blank for the earliest day.",
+            days=describe_possible_days(days, page.formats),
+        )
 
     if await form.is_valid():
         with form.sending() as api:

@@ -144,6 +144,43 @@ async def test_amendment_cannot_be_promulgated_while_a_conflicting_ballot_is_ope
     assert status_and_code(refused) == (409, "other_proposal_first")
 
 
+async def test_only_the_amendment_with_more_votes_is_offered_for_promulgation(
+    office: AmendmentsOffice, weak_and_strong: list[Json]
+) -> None:
+    await count_as_adopted(office, weak_and_strong[0])
+
+    weak, strong = [await office.second_secretary.get(path_of(one)) for one in weak_and_strong]
+
+    assert (weak["allowed_actions"], weak["waits_for"]) == ([], strong["id"])
+    assert (strong["allowed_actions"], strong["waits_for"]) == (["promulgation"], None)
+
+
+async def test_the_public_does_not_learn_of_the_uncounted_ballot_that_an_amendment_waits_for(
+    office: AmendmentsOffice, first_and_rival: list[Json]
+) -> None:
+    first, _ = first_and_rival
+
+    assert (await office.public.get(path_of(first)))["waits_for"] is None
+
+
+async def test_an_overtaken_proposal_names_the_winner_and_no_unrelated_amendment(
+    office: AmendmentsOffice,
+) -> None:
+    await office.members(1)
+    winner, unrelated = await open_and_vote(
+        office, (a_draft(zh="胜。", title={"zh": "胜出案"}), 1), (a_draft("art_6"), 1)
+    )
+    await count_as_adopted(office, winner)
+    loser = await office.propose(draft=a_draft(zh="负。"))
+
+    for adopted in (unrelated, winner):
+        (await office.promulgate(adopted)).raise_for_status()
+
+    (ended,) = await office.announced("amendments.proposal.ended.v1")
+    assert (await office.read(loser))["overtaken_by"] == winner["id"]
+    assert ended["other_title_zh"] == "胜出案"
+
+
 @pytest.mark.slow
 async def test_adopted_amendment_postpones_a_new_conflicting_ballot_until_it_overtakes_it(
     office: AmendmentsOffice, first_and_rival: list[Json]
@@ -346,7 +383,7 @@ async def test_the_history_of_an_article_omits_a_replaced_version(
 async def test_an_amendment_of_a_scheduled_paragraph_waits_for_its_effective_date(
     office: AmendmentsOffice, scheduled: ScheduledAmendment, follow_up: Json
 ) -> None:
-    refused = (await office.promulgate(follow_up)).json()
+    refused = (await office.promulgate(follow_up, in_days(office, 0))).json()
 
     assert refused["code"] == "back_dated"
     assert refused["earliest_on"] == scheduled.day
@@ -355,6 +392,18 @@ async def test_an_amendment_of_a_scheduled_paragraph_waits_for_its_effective_dat
 
     text_on_that_day = await provision_text(office, "art_27", scheduled.day)
     assert text_on_that_day == f"紧急。\n{scheduled.old_text}\n改后。"
+
+
+@pytest.mark.slow
+async def test_an_amendment_of_a_scheduled_paragraph_takes_effect_with_it_by_default(
+    office: AmendmentsOffice, scheduled: ScheduledAmendment, follow_up: Json
+) -> None:
+    days = await office.second_secretary.get(f"{path_of(follow_up)}/promulgation")
+
+    published = (await office.promulgate(follow_up)).raise_for_status().json()
+
+    version = (await versions_by_number(office))[published["convention_version"]]
+    assert days["earliest_on"] == days["latest_on"] == version["in_force_on"] == scheduled.day
 
 
 @pytest.mark.slow

@@ -18,4 +18,4 @@ def test_the_verifier_and_the_service_get_the_same_result(units: int, data: st.D
     assert tally is not None
     assert (verdict.consenting, verdict.needed) == (tally.consenting, tally.needed)
     assert verdict.outcome == ballot.proposal.status
-    assert verdict.receipts == len(ballot.receipts)
+    assert len(verdict.receipts) == len(ballot.receipts)

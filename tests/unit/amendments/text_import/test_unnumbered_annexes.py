@@ -3,6 +3,7 @@
 import pytest
 
 from services.amendments.optional.formats.markdown import as_marks
+from services.amendments.text_import.domain.annexes import DOUBT_ANNEX
 from services.amendments.text_import.domain.text import read_published_text
 from tests.support.amendments.text_parsing import mark_page, parse_accepting_guesses
 
@@ -46,6 +47,7 @@ def test_a_heading_without_clauses_is_a_question_but_no_annex(line: str) -> None
     (question,) = questioned_lines(page)
 
     assert question.endswith(line)
+    assert mark_page(page)[1] == {3: DOUBT_ANNEX}
     assert "anx_1" not in parse_accepting_guesses(page).text.by_id
 
 
