@@ -12,7 +12,7 @@ _CLOSING = 421
 _RECIPIENT_ERROR = re.compile(r"\s*[45]\.(?:1\.[1-6]|2\.[1-3])(?!\d)")
 _LIMIT = re.compile(
     r"^\s*[45]\.4\.5\b|daily|frequency limit|(?:send\w*|submission|relay) ?(?:rate )?(?:limit|quota)"
-    r"|too many (?:messages|e?-?mails)|\b(?:RP:(?:QRC|TRC)|MI:(?:SFQ|DMC))\b",
+    r"|too many (?:messages|e?-?mails|attempts)|\b(?:RP:(?:QRC|TRC)|MI:(?:SFQ|DMC|STC))\b",
     re.IGNORECASE,
 )
 """Matches the "sending limit reached" replies of Gmail, Exchange, qq.com and 163.com.

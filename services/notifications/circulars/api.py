@@ -377,7 +377,8 @@ async def correct_circular(
     body: CorrectCircular | None = None,
 ) -> CircularOut:
     """Creates a draft correction with the same content as the issued circular, ready to be edited and issued. The
-    correction's title will include the original's number, or its issue date if it has no number.
+    correction's title will include the original's number, or its issue date if it has no number. Unless you
+    set another deadline, it keeps the original's, even if that has passed.
 
     A circular can have only one correction. To make another change, correct the correction.
 

@@ -94,6 +94,7 @@ notice_readings = Table(
     Column("read_by", SubjectText, index=True),
     Column("acknowledged_at", Instant),
     Column("acknowledged_by", SubjectText, index=True),
+    Column("acknowledged_by_office", Boolean, nullable=False, server_default=text("false")),
     comment="When a member read and acknowledged a notice. No row: it has done neither. For officers, member_id is the role.",
 )
 """Read and acknowledgement markers for notices. For an officer, ``member_id`` is the ``digest_of`` their subject.

@@ -117,7 +117,7 @@ async def write_an_invitation(they):
 
 async def reply(they, meeting):
     await they.become("member-a")
-    await they.open("/inbox?unacknowledged=true")
+    await they.open("/inbox?outstanding=true")
     await they.follow(MEETING["title_zh"])
     await they.keep_snapshot("to reply")
     await they.press("Add a row", {"q0": "参加", "q1": "回执.pdf", "rows-0-q2": "王敏"})

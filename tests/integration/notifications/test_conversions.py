@@ -217,3 +217,29 @@ async def test_the_author_of_a_url_stays_known_unless_the_url_was_changed_since(
         ("system", "system", SYSTEM),
         ("unrecorded", None, None),
     ]
+
+
+@pytest.mark.parametrize(
+    ("read_by", "acknowledged_by", "expected"),
+    [("li", "li", (False, True)), ("wang", "li", (True, True)), ("wang", "wang", (True, False))],
+)
+async def test_a_reply_that_the_office_entered_is_marked_and_is_no_reading(
+    old, read_by, acknowledged_by, expected
+):
+    """The secretary Li has entered a reply. Wang represents the member."""
+    await repeat_for_a_missed_member(old, "circular", "notice", copy="copy")
+    await old.execute("""
+        INSERT INTO acts (id, at, subject, roles, operation, resource)
+        VALUES ('act', now(), 'li', '{secretary}', 'enter_reply', '/v1/notices/notice/replies/member')
+    """)
+    await old.execute(
+        "INSERT INTO notice_readings VALUES ('notice', 'member', now(), $1, now(), $2)",
+        read_by,
+        acknowledged_by,
+    )
+
+    await old.upgrade()
+
+    assert await old.rows(
+        "SELECT read_at IS NOT NULL, acknowledged_by_office FROM notice_readings"
+    ) == [expected]

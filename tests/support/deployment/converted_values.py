@@ -68,6 +68,11 @@ CONVERSIONS = (
     Conversion("mailbox_faults", ("step",), where="step IS NULL"),
     Conversion("circulars", ("copy_of",), where="copy_of IS NULL"),
     Conversion("circulars", ("subcategory",), where="content ->> 'category' <> 'self_discipline'"),
+    Conversion(
+        "notice_readings",
+        ("read_at", "read_by"),
+        where="read_by IN (SELECT subject FROM acts WHERE operation = 'enter_reply')",
+    ),
     Conversion("webhook_endpoints", ("authored_url",)),  # replaced by url_set_by
     Conversion("webhook_endpoints", ("author_system",)),  # renamed to author
     Conversion("disconnected_systems"),  # rows waited for ten seconds

@@ -27,6 +27,7 @@ from sqlalchemy import (
 from services.notifications.circulars.domain.circular import Circular
 from services.notifications.circulars.domain.reply import Reply
 from services.notifications.circulars.store.circulars import REMINDED_TODAY
+from services.notifications.circulars.store.unreached import lacks_working_address
 from services.notifications.circulars.tables import circulars, replies
 from services.notifications.endpoints.store import is_covered
 from services.notifications.mail.store.officer_emails import digest_of
@@ -39,12 +40,15 @@ from services.notifications.notices.domain.notice import (
 from services.notifications.notices.store.audiences import (
     CIRCULAR_ADDRESSEE_COUNT,
     END_OF_MANDATE,
+    HAD_DEADLINE_PASSED,
     WATERMARK,
     circular_applies_to,
+    count_circular_addressees,
     is_obliged,
     was_addressed,
 )
 from services.notifications.notices.store.muting import is_not_muted
+from services.notifications.notices.store.responses import owes_reply
 from services.notifications.notices.store.searching import matches_search
 from services.notifications.notices.tables import notice_readings, notices
 from shared.db.base import IdText
@@ -79,6 +83,9 @@ NOTICE_IS_CORRECTED = (
 """SQL column that is true if a notice delivers a circular that a correction has replaced."""
 
 
+IS_LATE_CORRECTION = HAD_DEADLINE_PASSED.label("is_late_correction")
+
+
 def _received_by_member(columns: Iterable[ColumnElement[Any]]) -> Select[Any]:
     """Build a query for the notices addressed to a member, with the member's read and acknowledgement times.
 
@@ -95,6 +102,8 @@ def _received_by_member(columns: Iterable[ColumnElement[Any]]) -> Select[Any]:
             member_id.label("member_id"),
             # Whether any duty to acknowledge or reply still applies, even if the member has already done so.
             is_obliged(member_id).label("is_owed"),
+            notices.c.questions.is_not(None).label("has_slip"),
+            owes_reply(member_id).label("is_reply_owed"),
             TODAY.label("today"),
             *notice_readings.c["read_at", "acknowledged_at"],
         )
@@ -133,6 +142,8 @@ def _received_by_officers(columns: Iterable[ColumnElement[Any]]) -> Select[Any]:
             _OFFICER.label("member_id"),
             # Always true here. It has no effect, because these notices have no deadline or reply slip.
             true().label("is_owed"),
+            false().label("has_slip"),
+            false().label("is_reply_owed"),
             TODAY.label("today"),
             _READ_BY_OFFICER.label("read_at"),
             null().label("acknowledged_at"),
@@ -162,20 +173,14 @@ _IS_UNACKNOWLEDGED = and_(
     notice_readings.c.acknowledged_at.is_(None),
     is_obliged(bindparam("member_id", type_=IdText)),
 )
-IS_UNANSWERED = and_(
-    notices.c.questions.is_not(None),
-    ~exists().where(
-        replies.c.notice_id == notices.c.id,
-        replies.c.member_id == bindparam("member_id", type_=IdText),
-    ),
-    is_obliged(bindparam("member_id", type_=IdText)),
-)
+_IS_UNANSWERED = owes_reply(bindparam("member_id", type_=IdText))
 _IS_WANTED = is_not_muted(MuteChannel.INBOX, bindparam("member_id", type_=IdText))
 INBOX_FILTERS = {
     "wanted": _IS_WANTED,
     "unread": _IS_UNREAD,
     "unacknowledged": _IS_UNACKNOWLEDGED,
-    "owed": or_(_IS_UNACKNOWLEDGED, IS_UNANSWERED),
+    "unanswered": _IS_UNANSWERED,
+    "outstanding": or_(_IS_UNACKNOWLEDGED, _IS_UNANSWERED),
     "category": notices.c.category == bindparam("category", type_=notices.c.category.type),
     "about_id": notices.c.about_id == bindparam("about_id"),
     "covered": is_covered(earlier=False),
@@ -186,6 +191,8 @@ OFFICER_FILTERS = INBOX_FILTERS | {
     "roles": true(),
     "unread": _READ_BY_OFFICER.is_(None),
     "unacknowledged": false(),
+    "unanswered": false(),
+    "outstanding": false(),
 }
 
 
@@ -210,6 +217,7 @@ def _select_notice(filters: frozenset[str]) -> Select[Any]:
         *circulars.c["corrected_by", "blocked"],
         circulars.c.subcategory,
         NOTICE_IS_CORRECTED,
+        IS_LATE_CORRECTION,
         replies.c.reply,
     )
     inbox = select_inbox(columns, filters)
@@ -355,12 +363,14 @@ async def get_any_circular(db: Reader, circular_id: str, **more: Any) -> Circula
 class CircularReach:
     """A circular with the number of members that received it, or that would receive it if it were issued now.
 
-    ``watermark`` is the latest version in the local copy of the member register.
+    ``watermark`` is the latest version in the local copy of the member register. ``by_post`` counts the addressees
+    that have no working e-mail address now.
     """
 
     circular: Circular
     watermark: int
     addressed: int
+    by_post: int
     today: date
 
 
@@ -369,6 +379,7 @@ _REACH = select(
     WATERMARK.label("watermark"),
     TODAY.label("today"),
     CIRCULAR_ADDRESSEE_COUNT.label("addressed"),
+    count_circular_addressees(lacks_working_address).label("by_post"),
 ).where(circulars.c.id == bindparam("id"))
 
 

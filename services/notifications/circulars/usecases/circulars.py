@@ -118,7 +118,7 @@ async def preview_circular(db: Reader, circular_id: str, on: date | None = None)
     )
 
     titles = [document.title for document in await documents_of(db, circular_id)]
-    return replace(preview, body=with_documents(preview.body, titles))
+    return replace(preview, body=with_documents(preview.body, titles), by_post=reach.by_post)
 
 
 async def schedule_circular(
@@ -137,7 +137,8 @@ async def schedule_circular(
     circular = await _lock_expected(tx, circular_id, expected)
     # ``files_seen`` holds the ids of the attachments that the caller has reviewed. None skips the check.
     await _check_files_seen(tx, circular_id, files_seen)
-    circular.check_deadline(civil_day(issue_at, tx.zone))
+    corrected = await find_issued_slip(tx, circular.corrects)
+    circular.check_deadline(civil_day(issue_at, tx.zone), corrected)
 
     circular.schedule(issue_at, subject_of(actor), tx.now)
     await _set_document_number(tx, circular, document_number)

@@ -47,7 +47,10 @@ async def submit_reply(
     )
     await replies.save_reply(tx, notice_id, notice.member_id, reply)
 
-    receipt.acknowledge(notice.acknowledge_by, subject_of(actor), tx.now)
+    if reply.by_office:
+        receipt.acknowledge_for_member(subject_of(actor), tx.now)
+    else:
+        receipt.acknowledge(notice.acknowledge_by, subject_of(actor), tx.now)
     await notices.save_reading(tx, receipt)
 
 

@@ -113,3 +113,18 @@ async def restore_places(tx: Transaction, runs: Sequence[DeliveryRun]) -> None:
             ids=[run.endpoint_id for run in runs],
             places=[run.was_due_at for run in runs],
         )
+
+
+async def fail_accepted_deliveries(
+    tx: Transaction, endpoint_ids: Sequence[str], within: timedelta
+) -> None:
+    """Mark as failed the deliveries to these addresses that the mail server has accepted ``within`` the last while."""
+    await tx.run(
+        """
+        UPDATE webhook_deliveries SET status = 'failed'
+        WHERE endpoint_id = ANY (:ids) AND status = 'delivered'
+          AND settled_at > clock_timestamp() - CAST(:within AS interval)
+        """,
+        ids=endpoint_ids,
+        within=within,
+    )

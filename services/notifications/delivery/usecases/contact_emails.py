@@ -22,6 +22,11 @@ from services.notifications.endpoints.store import names_if_shared
 from services.notifications.mail.domain.blame import Verdict
 from services.notifications.mail.store.emails import WaitingEmail
 from services.notifications.mail.store.mailbox import seconds_until_probe
+from services.notifications.mail.usecases.changed_circulars import (
+    WITHDRAWAL_RECHECK,
+    awaiting_withdrawal,
+    needless_reminders,
+)
 from services.notifications.mail.usecases.composing import Composer, NoticeEmail
 from services.notifications.mail.usecases.mail_queue import (
     LeasedEmail,
@@ -71,7 +76,7 @@ class ContactQueue:
         busy: Collection[str],  # noqa: ARG002 - a leased endpoint is not due anyway
         only: WaitingEmail | None = None,
     ) -> MailBatch[DeliveryRun]:
-        """Lease up to ``limit`` addresses that have a due delivery, and delete the deliveries that members have muted."""
+        """Lease up to ``limit`` addresses that have a due delivery, and delete those that are muted or needless."""
         leased, idle = await lease_contact_runs(
             tx, self._keyring, limit=limit, delivery_id=only.id if only else None
         )
@@ -80,14 +85,22 @@ class ContactQueue:
 
         notices = await self._composer.read_notices(tx, map(_notice_id, leased))
         categories = {id: shared.notice.category for id, shared in notices.items()}
-        muted = await muted_emails(tx, [run.member_id for run in leased], set(categories.values()))
+        member_ids = [run.member_id for run in leased]
+        muted = await muted_emails(tx, member_ids, set(categories.values()))
+        needless = await needless_reminders(tx, notices, member_ids)
+        awaiting = await awaiting_withdrawal(tx, notices)
 
-        unwanted = [run for run in leased if run.member_id in muted[categories[_notice_id(run)]]]
+        skipped = {id: needless[id] | muted[category] for id, category in categories.items()}
+        unwanted = [run for run in leased if run.member_id in skipped[_notice_id(run)]]
+        postponed = [run for run in leased if _notice_id(run) in awaiting]
         if unwanted:
             await contact_queue.delete_deliveries(tx, unwanted)
-            await self.record(tx, [], unsent=unwanted)
+        if postponed:
+            await contact_queue.postpone_deliveries(tx, postponed, WITHDRAWAL_RECHECK)
+        if unsent := [*unwanted, *postponed]:
+            await self.record(tx, [], unsent=unsent)
 
-        runs = [run for run in leased if run not in unwanted]
+        runs = [run for run in leased if run not in unsent]
         # The e-mail names the member only if another member uses the same address.
         names = await names_if_shared(tx, [run.endpoint_id for run in runs])
 
@@ -103,7 +116,9 @@ class ContactQueue:
             )
             for run in runs
         ]
-        return MailBatch(emails, dropped=idle + len(unwanted))
+        return MailBatch(
+            emails, dropped=idle + len(leased) - len(runs), has_postponed=bool(postponed)
+        )
 
     async def due_emails(self, tx: Transaction) -> Sequence[WaitingEmail]:
         return await contact_queue.due_emails(tx)

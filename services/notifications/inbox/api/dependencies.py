@@ -39,8 +39,14 @@ async def _addressee_search(
             description="Only these addressees. Repeat the parameter for each id, as in `unit=…&unit=…`.",
         ),
     ] = None,
+    by_post: Annotated[
+        bool,
+        Query(
+            description="Only the current members that need a letter, because e-mail has not reached their contact address."
+        ),
+    ] = False,
 ) -> AddresseeSearch:
-    return AddresseeSearch(q, unit)
+    return AddresseeSearch(q, unit, by_post)
 
 
 CurrentSearch = Annotated[AddresseeSearch, Depends(_addressee_search)]

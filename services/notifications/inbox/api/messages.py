@@ -80,6 +80,9 @@ async def list_inbox(
         SingleLine | None,
         Query(description="Only notices about the object with this id, such as a circular."),
     ] = None,
+    outstanding: Annotated[
+        bool, Query(description="Only notices that still need an acknowledgement or a reply.")
+    ] = False,
 ) -> Page[HeadingOut]:
     """Lists your notices, newest first. An officer sees the notices addressed to their roles. A unit sees the notices
     issued while it was a member, and can still read them for a limited time after leaving.
@@ -99,6 +102,7 @@ async def list_inbox(
     query = {
         "unread": unread,
         "unacknowledged": unacknowledged,
+        "outstanding": outstanding,
         "category": category,
         # Leave out the categories that the member has muted.
         "wanted": category is None and not ctx.actor.roles,
@@ -126,7 +130,7 @@ async def list_inbox(
     "/counts", dependencies=[Depends(READERS)], summary="Count unread and unacknowledged notices"
 )
 async def count_inbox(ctx: CurrentContext) -> InboxCountsOut:
-    """Returns how many notices in your inbox are unread, and how many still require an acknowledgement."""
+    """Returns how many notices in your inbox are unread, and how many still require an acknowledgement or a reply."""
     row = await store.count_inbox(ctx.db, ctx.actor)
     return InboxCountsOut.from_row(row, object="inbox_counts")
 
@@ -189,7 +193,8 @@ async def mark_notice_read(notice_id: NoticeId, ctx: CurrentContext) -> NoticeOu
 async def acknowledge_notice(notice_id: NoticeId, ctx: CurrentContext) -> NoticeOut:
     """Acknowledges a notice for the whole unit and marks it as read. Repeating the request has no effect.
 
-    A notice can be acknowledged after its deadline, but not after the unit has left.
+    A notice can be acknowledged after its deadline, but not after the unit has left. An acknowledgement is no reply: if
+    `is_reply_owed` is true, call `PUT /v1/inbox/{notice_id}/reply` instead.
     """
     return await _mark_and_respond(ctx, notice_id, acknowledged=True)
 

@@ -222,7 +222,7 @@ async def enter_reply(
     notice_id: NoticeId, member_id: MemberId, body: SendReply, ctx: CurrentContext
 ) -> None:
     """Records a reply that a unit gave by telephone or letter, even after the deadline. It replaces any earlier reply
-    and is visible to the unit.
+    and is visible to the unit. The notice then counts as acknowledged by the office, but not as read.
     """
     await replies.submit_reply(
         ctx.tx,

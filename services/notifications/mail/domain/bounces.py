@@ -34,6 +34,9 @@ _OTHER_REASON = re.compile(
 )
 """Pattern for the reasons that servers give under the status code of a nonexistent address, although it exists."""
 
+_SUPPRESSED = re.compile(r"\bbounce suppression list\b", re.IGNORECASE)
+"""Pattern for the reply of Alibaba Cloud DirectMail, which sends nothing more to an address that has bounced."""
+
 _UNSPECIFIC_STATUSES = frozenset({"5.0.0", "5.1.0", "5.5.0"})
 """The status codes that servers also use for a nonexistent address. 5.7.0, for example, is about their policy."""
 
@@ -57,8 +60,11 @@ class Bounce:
 def names_no_such_address(response: str) -> bool:
     """Check whether an SMTP response has the status code of a nonexistent address, and its text gives no other reason.
 
-    Redact the address first, because it may contain any word.
+    A sending service's list of bounced addresses counts too. Redact the address first, because it may contain any word.
     """
+    if _SUPPRESSED.search(response):
+        return True
+
     status = _STATUS.match(response)
     return status is not None and status[1] in NO_SUCH_ADDRESS and not _gives_other_reason(response)
 

@@ -38,10 +38,14 @@ class LeasedEmail(Generic[Item]):
 
 @dataclass(frozen=True, slots=True)
 class MailBatch(Generic[Item]):
-    """The e-mails that were leased together. ``dropped`` counts the due rows that needed no e-mail after all."""
+    """The e-mails that were leased together. ``dropped`` counts the due rows that needed no e-mail after all.
+
+    ``has_postponed`` is true if some of those only wait for the decision on a withdrawal.
+    """
 
     emails: Sequence[LeasedEmail[Item]] = ()
     dropped: int = 0
+    has_postponed: bool = False
 
 
 @dataclass(frozen=True, slots=True)

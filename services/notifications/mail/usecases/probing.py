@@ -75,7 +75,7 @@ async def lease_retry(tx: Transaction, queues: Queues, text: str, busy: Collecti
         name, email = candidates[chosen]
         await queues[name].resume(tx, text, only=email)
         batch = await queues[name].lease(tx, 1, busy=busy, only=email)
-        if batch.emails:
+        if batch.emails or batch.has_postponed:
             health.start_retry(text, tx.now)
     return {name: batch}
 

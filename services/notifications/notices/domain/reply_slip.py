@@ -5,6 +5,7 @@ answered several times.
 """
 
 from dataclasses import dataclass, replace
+from datetime import date
 
 from shared.kernel.text import clean_text, normal_form
 from shared.slips.lines import ReplySlipQuestion, read_line, split_lines
@@ -12,10 +13,14 @@ from shared.slips.lines import ReplySlipQuestion, read_line, split_lines
 
 @dataclass(frozen=True, slots=True)
 class IssuedSlip:
-    """The text of an issued circular's reply slip, and the questions that members got."""
+    """The text of an issued circular's reply slip, and the questions that members got.
+
+    ``due_on`` is its present deadline for replies or acknowledgements, if it has one.
+    """
 
     reply_slip: str | None
     questions: tuple[ReplySlipQuestion, ...] | None
+    due_on: date | None = None
 
 
 def parse_questions(

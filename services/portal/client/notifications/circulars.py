@@ -100,12 +100,16 @@ class ListedCircular(Circular):
 
 
 class Preview(Model):
-    """What members would get if the circular were sent now. ``reach`` is their number."""
+    """What members would get if the circular were sent now. ``reach`` is their number.
+
+    ``by_post`` counts those that need a letter.
+    """
 
     title: Text
     body: Text
     acknowledge_by: Deadline | None
     reach: int
+    by_post: int
     questions: list[ReplyFormQuestion]
 
 

@@ -6,7 +6,7 @@ from typing import Literal
 
 from services.portal.client.endpoints import Endpoints
 from services.portal.client.lookups import Upload
-from services.portal.client.models import Items, Listing, Model, Record, Text
+from services.portal.client.models import Listing, Model, Record, Text
 from services.portal.client.notifications.circulars import (
     Deadline,
     ReplyFormQuestion,
@@ -31,9 +31,17 @@ class MessageHeading(Record):
     acknowledge_by: Deadline | None
     is_overdue: bool
     issued_at: datetime
+    read_at: datetime | None
     acknowledged_at: datetime | None
+    is_reply_owed: bool
+    is_late_correction: bool
     step: str | None = None
     is_corrected: bool = False
+
+    @property
+    def is_unread(self) -> bool:
+        """Whether nobody has opened the message. ``status`` does not tell, if the office has entered the reply."""
+        return self.read_at is None
 
 
 class Message(MessageHeading):
@@ -42,11 +50,6 @@ class Message(MessageHeading):
     blocked: list[WithdrawnContent]
     questions: list[ReplyFormQuestion]
     reply: Reply | None
-
-
-class InboxDeadline(Model):
-    rule: str
-    url: str
 
 
 class Muted(Model):
@@ -69,7 +72,7 @@ class InboxApi(Endpoints):
         cursor: str | None = None,
         *,
         unread: bool | None = None,
-        unacknowledged: bool | None = None,
+        outstanding: bool | None = None,
         q: str = "",
         about_id: str = "",
         limit: int = 50,
@@ -78,17 +81,11 @@ class InboxApi(Endpoints):
             Listing[MessageHeading],
             "inbox",
             unread=unread,
-            unacknowledged=unacknowledged,
+            outstanding=outstanding,
             q=q,
             about_id=about_id,
             cursor=cursor,
             limit=limit,
-        )
-
-    async def deadlines(self) -> Items[InboxDeadline]:
-        """List the acknowledgements and replies that the member still owes."""
-        return await self._get(
-            Items[InboxDeadline], "notifications-agenda", overdue=True, days=366, limit=100
         )
 
     async def get(self, id: str) -> Message:

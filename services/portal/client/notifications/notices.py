@@ -44,6 +44,8 @@ class Addressee(Named):
     webhook_at: datetime | None
     read_at: datetime | None
     acknowledged_at: datetime | None
+    email_failure: str | None
+    acknowledged_by_office: bool
 
 
 class MemberReceipt(Model):
@@ -57,7 +59,9 @@ class MemberReceipt(Model):
     webhook_at: datetime | None
     read_at: datetime | None
     acknowledged_at: datetime | None
+    email_failure: str | None
     replied_at: datetime | None
+    replied_by_office: bool
     is_outstanding: bool
 
 
@@ -147,8 +151,11 @@ class PostalContact(Model):
 
 
 class MemberWithoutEmail(Named):
+    """A member that needs a letter. ``email_failure`` says why, and comes from the delivery record."""
+
     id: str
     extras: PostalContact | None
+    email_failure: str | None = None
 
 
 class MissedMember(Named):
@@ -214,10 +221,10 @@ class NoticesApi(Endpoints):
         *,
         status: str = "",
         q: str = "",
-        units: Sequence[str] | None = None,
+        by_post: bool | None = None,
         limit: int = MAX_PAGE_SIZE,
     ) -> Receipts:
-        """Return a page of a notice's addressees, each with its status. ``units`` filters by member id."""
+        """Return a page of a notice's addressees, each with its status. ``by_post`` selects those that need a letter."""
         return await self._get(
             Receipts,
             "notices",
@@ -225,7 +232,7 @@ class NoticesApi(Endpoints):
             "receipts",
             status=status,
             q=q,
-            unit=units,
+            by_post=by_post,
             cursor=cursor,
             limit=limit,
         )
@@ -285,11 +292,5 @@ class NoticesApi(Endpoints):
     async def phone_contacts(self, ids: Sequence[str]) -> Items[PhoneContact]:
         return await self._get(Items[PhoneContact], "register", "phone-contacts", id=ids)
 
-    async def members_without_email(self, cursor: str | None = None) -> Listing[MemberWithoutEmail]:
-        return await self._get(
-            Listing[MemberWithoutEmail],
-            "members",
-            lacks="contact_email",
-            cursor=cursor,
-            limit=MAX_PAGE_SIZE,
-        )
+    async def postal_contacts(self, ids: Sequence[str]) -> Listing[MemberWithoutEmail]:
+        return await self._get(Listing[MemberWithoutEmail], "members", id=ids, limit=MAX_PAGE_SIZE)

@@ -11,11 +11,7 @@ from services.portal.client.notifications.circulars import Circular, Preview
 from services.portal.client.notifications.inbox import Message
 from services.portal.client.notifications.notices import CIRCULAR_ISSUED
 from services.portal.client.root import Client
-from services.portal.views.circulars.corrections import (
-    is_unedited_copy,
-    keep_due_date,
-    read_due_date,
-)
+from services.portal.views.circulars.corrections import read_due_date
 from services.portal.views.circulars.drafting import back_to, render_file_form
 from services.portal.views.circulars.follow_up import PAGE_SIZE, read_follow_up
 from services.portal.views.circulars.inbox import first_reply_form
@@ -71,8 +67,8 @@ ACTIONS = {
     "correction": ActionTexts(
         _l("Send a correction"),
         _l(
-            "You get a draft with the same text, to edit and send. It keeps the date for replies if that is still "
-            "ahead. Once it is sent, all recipients of the original are told, even those that have left, and the original needs no more replies."
+            "You get a draft with the same text, to edit and send. It keeps the date for replies. "
+            "Once it is sent, all recipients of the original are told, even those that have left, and the original needs no more replies."
         ),
         _l("The correction is a draft. You must still edit and send it."),
         button=_l("Create the draft"),
@@ -199,9 +195,7 @@ async def circular_page(
     officers = await page.officer_names(filter(None, [circular.ordered_by]))
     context |= {"actions": ACTIONS, "sender": officers.get(circular.ordered_by or "")}
     if circular.status != "issued":
-        is_copy = is_unedited_copy(
-            circular, context["papers"].issued.corrected, context["original_due_on"]
-        )
+        is_copy = circular.corrects and circular.version == 1
         return await page.render(
             "circulars/draft.html", stages=_stages_of(circular), is_copy=is_copy, **context
         )
@@ -215,9 +209,15 @@ async def circular_page(
         outstanding=status == "outstanding",
         q=q.strip(),
     )
+    by_post = await page.api.notices.receipts(notice.id, by_post=True, limit=1)
     refused = [sent for sent in await read_refused_notices(page) if sent.notice_id == notice.id]
     return await page.render(
-        "circulars/sent.html", notice=notice, follow_up=follow_up, refused=refused, **context
+        "circulars/sent.html",
+        notice=notice,
+        follow_up=follow_up,
+        refused=refused,
+        needs_letters=bool(by_post.items),
+        **context,
     )
 
 
@@ -345,10 +345,8 @@ async def correct_circular(page: CurrentPage, id: str) -> Response:
     circular = await page.api.circulars.get(id)
     form = await page.form(CircularCorrectionForm, circular, "correction")
     if await form.is_valid():
-        due_on = await read_due_date(page, circular)
         with form.sending() as api:
             draft = await api.circulars.correct(id, form.mistake.value)
-            await keep_due_date(page, draft, due_on)
             return page.redirect(f"circulars/{draft.id}", ACTIONS["correction"].done)
 
     return await _render_form(page, form, "correction", circular)
@@ -396,11 +394,6 @@ async def confirm_action(
 
 async def _render_form(page: Page, form: Form, action: str, circular: Circular) -> Response:
     """Render an action's form with the circular. A form that sends it records which attachments were shown."""
-    is_sending = action in ("issue", "scheduling")
-    without_email = None
-    if is_sending:
-        without_email = await page.optional(page.api.dashboard.members(1, lacks="contact_email"))
-
     context = await _circular_context(page, circular)
     is_outdated = form.refusal and form.refusal.code == "outdated"
     if isinstance(form, SendingForm) and (is_outdated or not form.is_submitted):
@@ -411,7 +404,6 @@ async def _render_form(page: Page, form: Form, action: str, circular: Circular) 
         ACTIONS[action],
         back_to(circular),
         "circulars/form.html",
-        is_sending=is_sending,
-        without_email=without_email.total if without_email else 0,
+        is_sending=action in ("issue", "scheduling"),
         **context,
     )

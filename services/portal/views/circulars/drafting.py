@@ -10,6 +10,7 @@ from fastapi import APIRouter, Query, Response
 from services.portal.api import Refused
 from services.portal.client.lookups import Term
 from services.portal.client.notifications.circulars import AudienceInput, Circular, Document
+from services.portal.views.circulars.corrections import read_due_date
 from services.portal.views.circulars.draft_form import (
     AUDIENCES,
     DraftForm,
@@ -274,7 +275,12 @@ async def _offer_choices(page: Page, form: DraftForm, draft: Circular | None) ->
         kinds = ["all", *kinds]
     form.audience.choices = {kind: AUDIENCES[kind] for kind in kinds}
 
-    if reply_days:
+    original = await page.api.circulars.get(draft.corrects) if draft and draft.corrects else None
+    if original and (due_on := await read_due_date(page, original)):
+        form.acknowledge_by.description = _(
+            "Leave blank to keep the original’s date, %(date)s.", date=page.formats.day(due_on)
+        )
+    elif reply_days:
         form.acknowledge_by.description = _(
             "Leave blank for %(days)s days after sending. Members that have not replied are reminded automatically.",
             days=reply_days,

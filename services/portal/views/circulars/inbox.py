@@ -100,7 +100,7 @@ class EmailForm(Form):
 async def message_list(
     page: CurrentPage,
     unread: OptionalBool = None,
-    unacknowledged: OptionalBool = None,
+    outstanding: OptionalBool = None,
     q: str = "",
     cursor: str | None = None,
 ) -> Response:
@@ -110,15 +110,11 @@ async def message_list(
         return await page.render("inbox/none.html")
 
     messages, officer_email = await asyncio.gather(
-        api.listing(cursor, unread=unread, unacknowledged=unacknowledged, q=q),
+        api.listing(cursor, unread=unread, outstanding=outstanding, q=q),
         page.optional(api.email()) if page.has_role(*STAFF) else _nothing(),
     )
-    may_owe_reply = page.has_role("member") and any(
-        message.acknowledge_by for message in messages.items
-    )
-    deadlines = await page.optional.items(api.deadlines()) if may_owe_reply else []
 
-    includes_all_unread = not (cursor or q) and unread is not False and unacknowledged is None
+    includes_all_unread = not (cursor or q) and unread is not False and outstanding is None
     if includes_all_unread:
         page.count_unread_in(messages)
 
@@ -126,10 +122,9 @@ async def message_list(
         "inbox/list.html",
         threads=threads_of(messages.items),
         unread=unread,
-        unacknowledged=unacknowledged,
-        has_unread=any(message.status == "unread" for message in messages.items),
+        outstanding=outstanding,
+        has_unread=any(message.is_unread for message in messages.items),
         next_cursor=messages.next_cursor,
-        to_reply={deadline.url for deadline in deadlines if deadline.rule == "circular.reply"},
         reminder=officer_email,
         category_of=category_of,
         what_happened=what_happened,
@@ -206,9 +201,7 @@ async def message_page(page: CurrentPage, id: str) -> Response:
 
     if message.kind == RESULT_PUBLISHED:
         try:
-            return await render_result(
-                page, linked_id, notice_id=id, is_unread=message.status == "unread"
-            )
+            return await render_result(page, linked_id, notice_id=id, is_unread=message.is_unread)
         except Refused as refusal:  # the message is still readable if the result is not
             page.optional.failed |= refusal.is_temporary
 

@@ -7,7 +7,6 @@ from typing import Annotated
 
 from fastapi import APIRouter, Query, Response
 
-from services.portal.client.endpoints import all_pages
 from services.portal.client.notifications.circulars import Circular, Preview
 from services.portal.client.notifications.inbox import Message
 from services.portal.client.notifications.notices import (
@@ -26,7 +25,7 @@ from services.portal.views.documents.responses import (
     send_word,
 )
 from services.portal.web.i18n import _, localized
-from services.portal.web.page import Back, CurrentPage, Page
+from services.portal.web.page import MAX_MEMBER_IDS, Back, CurrentPage, Page
 from shared.http.lists.paging import MAX_PAGE_SIZE
 
 router = APIRouter()
@@ -36,7 +35,6 @@ MAX_LINES = 15_000
 """Limits for one print job, so that a browser and Word can still open it. A larger job is split into parts."""
 
 _CHARACTERS_PER_LINE = 28
-_IDS_PER_CALL = 100
 
 
 @router.get("/circulars/{id}.docx")
@@ -117,20 +115,24 @@ def copies_per_job(copy: Sequence[Document]) -> int:
 
 
 async def recipients_without_email(page: Page, notice_id: str) -> list[MemberWithoutEmail]:
-    members = await all_pages(page.api.notices.members_without_email)
-    addressed = await addressed_among(page, notice_id, [member.id for member in members])
-    return [member for member in members if member.id in addressed]
-
-
-async def addressed_among(page: Page, notice_id: str, ids: Sequence[str]) -> set[str]:
-    """Return those of the member ``ids`` to which the notice was addressed."""
-    addressed = set[str]()
-    for start in range(0, len(ids), _IDS_PER_CALL):
+    """Return the recipients that e-mail has not reached, with their postal addresses."""
+    members: list[MemberWithoutEmail] = []
+    cursor = None
+    while True:
         receipts = await page.api.notices.receipts(
-            notice_id, units=ids[start : start + _IDS_PER_CALL]
+            notice_id, cursor, by_post=True, limit=MAX_MEMBER_IDS
         )
-        addressed |= {receipt.member_id for receipt in receipts.items}
-    return addressed
+        failures = {receipt.member_id: receipt.email_failure for receipt in receipts.items}
+        if failures:
+            contacts = await page.api.notices.postal_contacts(list(failures))
+            members += (
+                member.model_copy(update={"email_failure": failures[member.id]})
+                for member in contacts.items
+            )
+
+        cursor = receipts.next_cursor
+        if not cursor:
+            return members
 
 
 async def read_reply_request(page: Page, circular: Circular) -> Preview | Replies | Message | None:
@@ -179,13 +181,19 @@ async def papers_of(
 
     # A withdrawn text takes its deadline and its questions with it.
     asks_for_answer = not circular.is_text_withdrawn
+    day = circular.issued_at or circular.issue_at or circular.updated_at
+    stated_due_on = circular.due_on_as_issued or due_on
+    # A correction can keep a deadline that has passed, which its letter cannot ask members to meet.
+    is_late_correction = (
+        circular.corrects and stated_due_on and stated_due_on < page.formats.local_date(day)
+    )
     issued = CircularLetter(
         office=office,
         circular=circular,
-        day=circular.issued_at or circular.issue_at or circular.updated_at,
+        day=day,
         attachments=files.items,
         questions=request.questions if request and asks_for_answer else (),
-        due_on=(circular.due_on_as_issued or due_on) if asks_for_answer else None,
+        due_on=stated_due_on if asks_for_answer and not is_late_correction else None,
         corrected=original,
     )
     return CircularPapers(issued, circular, due_on, correction.issued_at if correction else None)

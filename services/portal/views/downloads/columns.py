@@ -23,7 +23,7 @@ class ExportedList:
 
 ADDRESSEES = "notices/*/addressees"
 BY_POST = "notices/*/letters"
-"""The addressees without an e-mail address. No single list of the API has them."""
+"""The addressees that e-mail has not reached. No single list of the API has them with their postal addresses."""
 
 SHEETS = {
     "applications": ExportedList(
@@ -83,11 +83,12 @@ SHEETS = {
     "notices": ExportedList(_l("Delivery records"), "title number audience issued_at"),
     ADDRESSEES: ExportedList(
         _l("Delivery records"),
-        "legal_name_zh legal_name_en email_at webhook_at read_at acknowledged_at status",
+        "legal_name_zh legal_name_en email_at webhook_at read_at acknowledged_at status "
+        "email_failure acknowledged_by_office",
     ),
     BY_POST: ExportedList(
         _l("Members without e-mail"),
-        "legal_name_zh legal_name_en extras.contact_person extras.postal_address",
+        "legal_name_zh legal_name_en extras.contact_person extras.postal_address email_failure",
     ),
     "officers": ExportedList(_l("Staff"), "name account roles status"),
     "petitions": ExportedList(
@@ -120,6 +121,7 @@ HEADINGS = {
     "acknowledge_by": Text("确认期限", "Acknowledge by"),
     "acknowledged": Text("已确认", "acknowledged"),
     "acknowledged_at": Text("确认时间", "Acknowledged"),
+    "acknowledged_by_office": Text("秘书处代填", "Entered by the office"),
     "addressed": Text("收件单位数", "Addressed"),
     "addresses": Text("按邮箱任命", "By e-mail address"),
     "against": Text("反对", "Against"),
@@ -146,6 +148,7 @@ HEADINGS = {
     "effective_on": Text("生效日期", "Effective on"),
     "email": Text("电子邮件", "E-mail"),
     "email_at": Text("邮件送达", "E-mail arrived"),
+    "email_failure": Text("邮件未送达原因", "Why no e-mail arrived"),
     "entered_by": Text("登记人", "Entered by"),
     "evidence": Text("证明", "Evidence"),
     "expires_at": Text("有效期至", "Expires"),

@@ -15,7 +15,7 @@ from starlette.convertors import StringConvertor, register_url_convertor
 
 from services.portal.api import UNREACHABLE, Refused
 from services.portal.client.models import Text
-from services.portal.views.documents.circulars import addressed_among
+from services.portal.views.documents.circulars import recipients_without_email
 from services.portal.views.downloads.cells import (
     CUSTOM,
     MEMBER_FIELDS,
@@ -57,8 +57,8 @@ async def export_list(page: PublicPage, path: str, format: Format) -> Response:
         return page.download(await _public_register(page, format), f"{name}.{format}", media_type)
 
     if key == BY_POST:
-        notice_id = path.split("/")[1]
-        records = await _without_email(page, notice_id)
+        members = await recipients_without_email(page, notice_id=path.split("/")[1])
+        records: list[Json] = [member.model_dump() for member in members]
     elif key == ADDRESSEES:
         receipts_path = f"{path.rpartition('/')[0]}/receipts"
         receipts = await api.every(receipts_path, dict(page.request.query_params))
@@ -113,16 +113,6 @@ async def _writer(
 def _with_status(addressee: Json) -> Json:
     status = "acknowledged" if addressee["acknowledged_at"] else "not_acknowledged"
     return {**addressee, "status": status}
-
-
-async def _without_email(page: Page, notice_id: str) -> list[Json]:
-    """Return the addressees of a notice that have no e-mail address."""
-    # This checks access, even if no member is listed.
-    await page.api.notices.receipts(notice_id, limit=1)
-
-    members = await page.connection.every("members", {"lacks": "contact_email"})
-    ids = await addressed_among(page, notice_id, [member["id"] for member in members])
-    return [member for member in members if member["id"] in ids]
 
 
 async def _columns(page: Page, key: str, records: Sequence[Json]) -> list[str]:

@@ -142,6 +142,10 @@ VALUES = {
         "unresolved": _lp("cell", "unknown host"),
         "unsigned": _lp("cell", "secret not usable"),
     },
+    "email_failure": {
+        "bounced": _lp("delivery", "E-mail bounced"),
+        "no_address": _lp("delivery", "No working e-mail address"),
+    },
     "capacity": {
         "authority": _lp("cell", "Supervising authority"),
         "decider": _lp("cell", "Adjudicator"),

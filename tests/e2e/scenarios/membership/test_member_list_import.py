@@ -411,13 +411,20 @@ async def test_a_unit_without_email_is_told_that_circulars_go_by_letter(suite: S
     assert "circulars go by letter" in await unit.text("/")
 
 
-async def test_a_unit_that_adds_an_email_address_needs_no_letter(suite: Suite) -> None:
+async def test_a_unit_that_adds_an_email_address_needs_no_letter_for_later_circulars(
+    suite: Suite,
+) -> None:
     secretary = PortalClient(suite, "secretary", Role.SECRETARY)
     unit, path, letters = await recipient_without_email(suite)
 
     await change_member(unit, path, contact_email="office@unit.example")
 
-    assert "none needs a letter" in await secretary.text(letters)
+    async def needs_no_letter() -> bool:
+        later = await letters_of_a_circular(secretary, [path.rpartition("/")[2]])
+        return "none needs a letter" in await secretary.text(later)
+
+    await eventually(needs_no_letter)
+    assert "No working e-mail address" in await secretary.text(letters)
 
 
 async def test_the_check_asks_for_a_missing_joining_date(suite: Suite) -> None:

@@ -55,28 +55,31 @@ async def test_a_correction_keeps_a_date_that_is_still_ahead(secretary: PortalCl
     assert MOVES not in page
 
 
-async def test_a_correction_keeps_the_date_that_the_default_gave(
-    suite: Suite, secretary: PortalClient
+async def test_the_form_of_a_correction_says_which_date_a_blank_keeps(
+    secretary: PortalClient,
 ) -> None:
     original = await issued(secretary, acknowledgement_required=True)
-    await suite.advance(2)
-
     await secretary.complete(f"{page_of(original)}/correction")
 
-    correction = await correction_of(secretary, original)
-    assert correction["acknowledge_by"] == original["due_on_as_issued"]
+    form = await secretary.text(f"{page_of(await correction_of(secretary, original))}/change")
+
+    assert "Leave blank to keep the original’s date" in form
 
 
-async def test_a_date_of_today_is_not_kept_and_the_page_says_so(
+async def test_the_letter_of_a_correction_does_not_ask_to_meet_a_past_date(
     suite: Suite, secretary: PortalClient
 ) -> None:
-    original = await issued(secretary, acknowledge_by=await in_days(secretary, 1))
-    await suite.advance(1)
+    original = await issued(
+        secretary, acknowledge_by=await in_days(secretary, 1), reply_slip="姓名"
+    )
+    await suite.advance(3)
 
-    page = await secretary.complete(f"{page_of(original)}/correction")
+    draft = await secretary.complete(f"{page_of(original)}/correction")
+    sent = await secretary.complete(f"{page_of(await correction_of(secretary, original))}/issue")
 
-    assert (await correction_of(secretary, original))["acknowledge_by"] is None
-    assert MOVES in page
+    assert MOVES not in draft
+    assert "Please return" in await secretary.text(page_of(original))
+    assert "Please return" not in sent
 
 
 async def test_each_page_before_sending_says_that_the_date_moves(secretary: PortalClient) -> None:
@@ -84,7 +87,9 @@ async def test_each_page_before_sending_says_that_the_date_moves(secretary: Port
     await secretary.complete(f"{page_of(original)}/correction")
     path = page_of(await correction_of(secretary, original))
 
-    draft = await secretary.complete(f"{path}/change", {"acknowledge_by": ""})
+    draft = await secretary.complete(
+        f"{path}/change", {"acknowledge_by": await in_days(secretary, 28)}
+    )
 
     assert MOVES in draft
     assert "Check the draft, then send it" in draft

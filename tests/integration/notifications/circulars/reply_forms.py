@@ -32,6 +32,18 @@ class ReplyForm:
             "PUT", f"/v1/inbox/{self.notice_id}/reply", {"answers": answers}, expect=200
         )
 
+    async def enter(self, unit: str, *answers: dict[str, Any]) -> None:
+        """Enter a reply as the secretary."""
+        await self.office.secretary.request(
+            "PUT", f"{self.path}/replies/{unit}", {"answers": answers}, expect=204
+        )
+
+    async def notice_of(self, unit: str) -> dict[str, Any]:
+        notice: dict[str, Any] = await self.office.as_member(unit).get(
+            f"/v1/inbox/{self.notice_id}"
+        )
+        return notice
+
     async def upload(self, unit: str, title: str = "回执.pdf", content: bytes = b"%PDF-1.7") -> str:
         """Upload a file for a reply and return its id."""
         path = f"/v1/inbox/{self.notice_id}/reply/files"

@@ -30,6 +30,7 @@ GONE, REFUSED = AttemptOutcome.GONE, AttemptOutcome.REFUSED
         (RECIPIENT, "550 5.1.1 <a@unit.example> unknown", GONE),
         (RECIPIENT, "556 5.1.10 The domain takes no e-mail", GONE),
         (RECIPIENT, "550 5.2.1 Mailbox disabled", GONE),
+        (RECIPIENT, "563 Rcptto is on the account-level bounce suppression list", GONE),
         ("DATA", "550 5.1.1 Unknown", GONE),
     ],
 )

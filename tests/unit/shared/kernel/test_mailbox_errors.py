@@ -16,6 +16,8 @@ PASSWORD, LIMIT, SENDER, AWAY = MailboxFault
         ("530 5.7.0 Authentication required", None, PASSWORD),
         ("550 5.4.5 Daily user sending limit exceeded", None, LIMIT),
         ("550 Sender frequency limited", None, LIMIT),
+        ("550 Too many attempts. Unable to send. Try again later", None, LIMIT),
+        ("554 MI:STC 163 smtp7", None, LIMIT),
         ("550 RP:QRC 163 smtp7", None, LIMIT),
         ("554 5.2.0 STOREDRV.Submission.Exception:SubmissionQuotaExceededException", None, LIMIT),
         ("451 Try again tomorrow", SENDER, LIMIT),

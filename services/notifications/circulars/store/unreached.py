@@ -1,0 +1,81 @@
+"""SQL expressions for the members that e-mail does not reach, and that therefore get a circular by post."""
+
+from enum import StrEnum
+
+from sqlalchemy import ColumnElement, and_, case, exists, null, or_, select
+
+from services.notifications.delivery.tables import (
+    webhook_deliveries,
+    webhook_messages,
+    webhook_queues,
+)
+from services.notifications.endpoints.domain.lifecycle import EndpointStatus
+from services.notifications.endpoints.tables import webhook_endpoints
+from services.notifications.mail.tables import missing_contacts
+from services.notifications.notices.domain.lifecycle import DeliveryStatus
+from services.notifications.notices.tables import notices
+
+
+class EmailFailure(StrEnum):
+    """Why e-mail has not brought a notice to a member's contact address.
+
+    - `no_address`: the member had no working address when the notice was issued.
+    - `bounced`: mail servers report that the address does not exist, or have finally refused this e-mail.
+    """
+
+    NO_ADDRESS = "no_address"
+    BOUNCED = "bounced"
+
+
+_contact = webhook_endpoints.alias("contact")
+_delivery = webhook_deliveries.alias("contact_delivery")
+_message = webhook_messages.alias("contact_message")
+
+_IS_DEAD = or_(
+    _contact.c.status == EndpointStatus.DISABLED,
+    # Large providers send no status code that would disable the address. An accepted e-mail clears ``refusal``.
+    exists()
+    .where(
+        missing_contacts.c.endpoint_id == _contact.c.id,
+        missing_contacts.c.url == _contact.c.url,
+        webhook_queues.c.endpoint_id == _contact.c.id,
+        webhook_queues.c.refusal.is_not(None),
+    )
+    .correlate(_contact),
+)
+
+
+def _is_contact_of(member_id: ColumnElement[str]) -> ColumnElement[bool]:
+    return and_(_contact.c.member_id == member_id, _contact.c.url.startswith("mailto:"))
+
+
+def lacks_working_address(member_id: ColumnElement[str]) -> ColumnElement[bool]:
+    """Build a SQL condition that is true if the member has no contact address now, or one that has bounced."""
+    return ~exists().where(_is_contact_of(member_id), ~_IS_DEAD).correlate_except(_contact)
+
+
+def email_failure(member_id: ColumnElement[str]) -> ColumnElement[str | None]:
+    """Build a SQL expression for the ``EmailFailure`` of a ``notices`` row at the member, or null if none is known."""
+    failure = case(
+        (_message.c.id.is_(None), null()),  # the delivery log has been deleted
+        (_delivery.c.status == DeliveryStatus.DELIVERED, null()),
+        (or_(_delivery.c.status == DeliveryStatus.FAILED, _IS_DEAD), EmailFailure.BOUNCED.value),
+        (
+            and_(_delivery.c.id.is_(None), _contact.c.entitled_since > _message.c.created_at),
+            EmailFailure.NO_ADDRESS.value,
+        ),
+    )
+    is_contacts_delivery = and_(
+        _delivery.c.message_id == _message.c.id, _delivery.c.endpoint_id == _contact.c.id
+    )
+    at_address = (
+        select(failure)
+        .select_from(_contact)
+        .outerjoin(_message, _message.c.notice_id == notices.c.id)
+        .outerjoin(_delivery, is_contacts_delivery)
+        .where(_is_contact_of(member_id))
+        .correlate_except(_contact, _message, _delivery)
+    )
+
+    has_address = exists().where(_is_contact_of(member_id)).correlate_except(_contact)
+    return case((has_address, at_address.scalar_subquery()), else_=EmailFailure.NO_ADDRESS.value)
