@@ -245,6 +245,12 @@ async def complain_as_a_customer_and_answer_a_question(
     return private
 
 
+async def complain_as_a_customer_and_withdraw(they: CoveringVisitor, office: Scenario) -> None:
+    await switch(they, "customer", f"/complain?member={office.units[3]}")
+    await they.do("Write your complaint", COMPLAINT)
+    await they.do("Withdraw the complaint", {"text": "对方已退款。"})
+
+
 async def open_a_case_from(they: CoveringVisitor, office: Scenario, complaint: str):
     await switch(they, "case_officer", complaint)
     allegation = {
@@ -286,6 +292,7 @@ async def test_every_page_and_form_of_a_complaint_works_from_filing_to_outcome(
         for complainant in ("member-a", "authority"):
             await complain_and_object(they, office, complainant)
         await record_a_letter(they, office)
+        await complain_as_a_customer_and_withdraw(they, office)
 
         await assert_the_customer_sees_the_published_outcome(they, office, complaint, case)
         await assert_the_statistics_count_one_case_for_all_complaints(they)
