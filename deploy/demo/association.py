@@ -1,11 +1,12 @@
 """Helpers that drive disputes, reports and violation cases through the API. Shared by the demo and the tests."""
 
 from collections.abc import Awaitable, Callable, Sequence
+from datetime import date
 from typing import Any
 
 import httpx
 
-from deploy.demo.caller import Caller
+from deploy.demo.caller import Caller, path_of
 from deploy.issuer import DevelopmentIssuer
 from shared.kernel.actor import Role
 
@@ -20,8 +21,9 @@ CONDUCT = {
     "from_on": "2026-01-01",
     "to_on": "2199-12-31",
 }
-RESPONSE_DAYS = 16
-HEARING_DAYS = 15
+RESPONSE_TERM = "violation.response_term"
+HEARING_TERM = "violation.hearing_term"
+APPEAL_TERM = "violation.reconsideration_term"
 
 
 def finding(allegation: int, **overrides: bool) -> dict[str, Any]:
@@ -116,6 +118,29 @@ class Association:
         """Assign a case to an officer in the given capacity, such as investigator or decider."""
         await self.officer(officer).act(case, "assignment", {"capacity": capacity, **NO_CONFLICT})
 
+    async def open_papers(self, case: Matter) -> None:
+        """Have the respondent's representative look at a case, so that the time for its latest paper can run out."""
+        current = await self.officer(3).get(path_of(case))
+        (member,) = (
+            participant["member_id"]
+            for participant in current["participants"]
+            if participant["capacity"] == "respondent" and not participant["until"]
+        )
+        viewing = {"version": current["version"]}
+        await self.as_(f"dev:{member}", member=member).request(
+            "POST", f"{path_of(case)}/viewing", viewing, expect=204
+        )
+
+    async def let_time_run_out(self, case: Matter, rule: str) -> None:
+        """Have the respondent open its papers, and advance the clock to the day after its deadline ``rule``."""
+        await self.open_papers(case)
+
+        officer = self.officer(3)
+        deadlines = (await officer.get(path_of(case)))["deadlines"]
+        (due_on,) = (deadline["due_on"] for deadline in deadlines if deadline["rule"] == rule)
+        today = (await officer.get(f"{path_of(case)}/postings"))["as_of"]
+        await self.advance_days((date.fromisoformat(due_on) - date.fromisoformat(today)).days + 1)
+
     async def investigate(
         self,
         case: Matter,
@@ -131,7 +156,7 @@ class Association:
         request_body = {"text": "请答辩。Please answer."}
         # "service" is the action that serves the allegations on the respondent.
         await self.officer(officer).act(case, "service", request_body)
-        await self.advance_days(RESPONSE_DAYS)
+        await self.let_time_run_out(case, RESPONSE_TERM)
 
         body = {
             "text": "调查结束。Complete.",
@@ -141,12 +166,16 @@ class Association:
         investigated: Matter = await self.officer(officer).act(case, "findings", body)
         return investigated
 
-    async def decide(self, case: Matter, measure: str | None) -> Matter:
-        """Investigate a violation case, advance past the hearing deadline, and decide the case as officer 2."""
-        await self.investigate(case, intended=measure)
-        await self.advance_days(HEARING_DAYS)
-
+    async def hear(self, case: Matter, intended: str | None) -> None:
+        """Investigate a violation case, advance past the hearing deadline, and assign officer 2 to decide it."""
+        await self.investigate(case, intended=intended)
+        await self.let_time_run_out(case, HEARING_TERM)
         await self.assign(2, case, "decider")
+
+    async def decide(self, case: Matter, measure: str | None) -> Matter:
+        """Take a violation case to its decision. A cancellation takes effect after the time to appeal."""
+        await self.hear(case, measure)
+
         body = {"text": REASONS, "measure": measure}
         decision: Matter = await self.officer(2).act(case, "decision", body)
         return decision

@@ -5,14 +5,12 @@ from pathlib import Path
 
 from rich.console import Console
 
-from deploy.demo.association import CONDUCT, NO_CONFLICT, Association
+from deploy.demo.association import APPEAL_TERM, CONDUCT, NO_CONFLICT, Association
 from deploy.demo.caller import Caller, UnexpectedResponse, path_of
 from deploy.oversight import decrypt_report, read_key
 from shared.kernel.actor import Role
 
 Until = Callable[[Callable[[], Awaitable[bool]], str], Awaitable[None]]
-
-NOTICE_DAYS = 16
 
 
 class EnforcementScenario:
@@ -82,6 +80,7 @@ class EnforcementScenario:
 
         case = await officer.get(f"/v1/violation-cases/{opened['case_id']}")
         await people.decide(case, "circular")
+        await people.open_papers(case)
         facts = {
             "zh": "该单位未经许可进入另一成员单位的系统并使用其数据，造成不良影响。",
             "en": "The member entered another member's systems and used its data without permission.",
@@ -105,9 +104,10 @@ class EnforcementScenario:
 
     async def cancel_a_membership_during_a_ballot(self) -> None:
         """Decide a violation case by canceling the respondent's membership while a ballot is open."""
-        await self._open_a_ballot()
         case = await self._people.case(3)
         await self._people.decide(case, "cancellation")
+        await self._propose_an_amendment()
+        await self._people.let_time_run_out(case, APPEAL_TERM)
 
         async def has_effect() -> bool:
             docket = await self._people.officer().get(f"{path_of(case)}/docket")
@@ -122,10 +122,10 @@ class EnforcementScenario:
                 f"the membership was cancelled, but the register shows {member['status']}"
             )
         self._print_step(
-            "In another case a membership was cancelled; the public register does not show the reason"
+            "In another case a membership was cancelled after the time to appeal; the public register does not show the reason"
         )
 
-    async def _open_a_ballot(self) -> None:
+    async def _propose_an_amendment(self) -> None:
         secretary = self._people.as_("dev:secretary", Role.SECRETARY)
         convention = await self._public.get("/v1/convention")
         proposal = {
@@ -135,7 +135,6 @@ class EnforcementScenario:
             "reasons": {"zh": "更为清楚。"},
         }
         await secretary.post("/v1/proposals", proposal, expect=201)
-        await self._people.advance_days(NOTICE_DAYS)
 
     async def complain_about_the_organ(self) -> None:
         """Report an officer to the supervising authority, and decrypt the report if the key is available."""

@@ -1,6 +1,7 @@
 """Example data for ``gongyue up --demo``: an association with a short history and an open task for every role."""
 
 from collections.abc import Mapping
+from datetime import date
 from typing import Any
 
 from deploy.demo.amendment_steps import AmendmentScenario
@@ -43,11 +44,8 @@ OFFICERS = {
 }
 """Fictitious names of the officers in the demo's user switcher, by login hint."""
 
-DAYS_BEFORE_THE_CASE = 12
-"""Number of days to advance between proposing the amendment and opening the second violation case.
-
-The case takes another 31 days, which leaves the ballot open for three more days. No other deadline comes earlier.
-"""
+DAYS_LEFT_TO_VOTE = 3
+"""How many more days the example's ballot is open. No other deadline comes earlier."""
 
 CIRCULAR_TITLE = ("关于开展用户信息保护自查的通知", "Please review how you protect users' data")
 
@@ -100,8 +98,7 @@ class Example(Demo):
         with self._progress:
             (past_proposal,) = (await self._public.get("/v1/proposals"))["items"]
             proposal = await self._propose()
-            await self._advance(DAYS_BEFORE_THE_CASE)
-            await self._decide_a_case()
+            await self._decide_a_case(proposal)
             await self._vote_until_one_is_missing(proposal)
             await self._mediate_up_to_an_offer()
             await self._report_and_petition()
@@ -167,8 +164,17 @@ class Example(Demo):
         await self._until(has_arrived, "a member's system did not get the result of a case")
         self._print_step("A member reported a violation, and all members got the result")
 
-    async def _decide_a_case(self) -> None:
-        await self._people.decide_a_case(respondent=-5)
+    async def _decide_a_case(self, proposal: Mapping[str, Any]) -> None:
+        """Hear a case while the proposal's ballot opens, and decide it shortly before the ballot closes."""
+        case = await self._people.hear_a_case(respondent=-5)
+
+        last_day = date.fromisoformat((await self._secretary.get(path_of(proposal)))["due_on"])
+        today = date.fromisoformat((await self._registrar.get("/v1/register"))["as_of"])
+        days_to_wait = (last_day - today).days - DAYS_LEFT_TO_VOTE
+        if days_to_wait > 0:
+            await self._advance(days_to_wait)
+
+        await self._people.reprimand(case)
         self._print_step("A second case was decided; its result is still to be published")
 
     async def _serve_by_post(self) -> None:

@@ -3,7 +3,7 @@
 from datetime import date, timedelta
 from typing import Any
 
-from deploy.demo.association import HEARING_DAYS, NO_CONFLICT, RESPONSE_DAYS, Association, Matter
+from deploy.demo.association import HEARING_TERM, NO_CONFLICT, RESPONSE_TERM, Association, Matter
 from deploy.demo.caller import Caller
 from shared.kernel.actor import Role
 
@@ -73,16 +73,19 @@ class ExampleMatters(Association):
         opened = await self.officer(3).act(report, "opening", opening)
         case = await self.officer(3).get(f"/v1/violation-cases/{opened['case_id']}")
 
-        await self._decide(case, both("访问日志可以证实。", "The access logs prove it."))
+        await self._hear(case, both("访问日志可以证实。", "The access logs prove it."))
+        await self.reprimand(case)
         await self.officer(2).act(case, "publication", {"text": facts})
 
-    async def decide_a_case(self, respondent: int) -> None:
+    async def hear_a_case(self, respondent: int) -> Matter:
+        """Take a case to the point at which it can be decided."""
         facts = both(
             "将用户的电话号码提供给广告商。", "It gave users' phone numbers to an advertiser."
         )
         case = await self._open_case(respondent, "art_8", facts)
         evidence = both("与广告商的合同可以证实。", "Its contract with the advertiser proves it.")
-        await self._decide(case, evidence)
+        await self._hear(case, evidence)
+        return case
 
     async def serve_allegations(self, respondent: int) -> None:
         facts = both("在广告中贬低同行。", "Its advertising disparages competitors.")
@@ -107,10 +110,10 @@ class ExampleMatters(Association):
         request = both("请书面说明情况。", "Please explain in writing.")
         await self.officer().act(case, "service", {"text": request})
 
-    async def _decide(self, case: Matter, evidence: str) -> None:
-        """Sanction a member that does not respond with an internal circular. This advances the clock."""
+    async def _hear(self, case: Matter, evidence: str) -> None:
+        """Hear a member that opens its papers, but does not respond. This advances the clock."""
         await self._serve(case)
-        await self.advance_days(RESPONSE_DAYS)
+        await self.let_time_run_out(case, RESPONSE_TERM)
 
         proven = {"allegation": 1, "breach": True, "adverse": True, "verified": True}
         findings = {
@@ -119,11 +122,14 @@ class ExampleMatters(Association):
             "intended": "circular",
         }
         await self.officer().act(case, "findings", findings)
-        await self.advance_days(HEARING_DAYS)
+        await self.let_time_run_out(case, HEARING_TERM)
 
+    async def reprimand(self, case: Matter) -> None:
+        """Decide a case with an internal circular, and have the member open the decision."""
         await self.assign(2, case, "decider")
         reasons = both("事实清楚，已造成不良影响。", "The breach is proven, and has done harm.")
         await self.officer(2).act(case, "decision", {"text": reasons, "measure": "circular"})
+        await self.open_papers(case)
 
     async def _allegation(self, provision: str, facts: str) -> dict[str, Any]:
         return {"provision": provision, "facts": facts, **await self._period()}

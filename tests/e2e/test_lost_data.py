@@ -5,13 +5,13 @@ import time
 
 import pytest
 
-from deploy.demo.association import HEARING_DAYS, REASONS
+from deploy.demo.association import REASONS
 from deploy.trial.broker import RabbitNode
 from tests.support.deployment.time_travel import Operator, go_back, save_copy
 from tests.support.deployment.topologies import separate
 from tests.support.eventually import eventually
 from tests.support.postgres import read_value
-from tests.support.scenario import association, ensure_convention
+from tests.support.scenario import HEARING_DAYS, association, ensure_convention
 
 pytestmark = [pytest.mark.deploy, pytest.mark.rabbit, pytest.mark.timeout(1200)]
 
@@ -68,11 +68,10 @@ async def test_an_expulsion_takes_effect_once_although_the_broker_loses_its_data
         await office.advance_days(HEARING_DAYS)
         await office.assign(decider, case, "decider")
 
+        at_once = {"measure": "cancellation", "effective_on": await office.today()}
         stopped = [suite.processes[name] for name in ("membership", "notifications")]
         await asyncio.gather(*(process.stop() for process in stopped))
-        await office.do(
-            office.officer(decider), case, "decision", text=REASONS, measure="cancellation"
-        )
+        await office.do(office.officer(decider), case, "decision", text=REASONS, **at_once)
         await eventually(lambda: read_value(suite.databases["cases"], ALL_ARE_SENT), within=120)
         await operator.assert_agreement()  # a backlog is no loss
 

@@ -172,3 +172,58 @@
   - gongyue/models/correct_circular.py CorrectCircular additional_properties is gone
   - gongyue/models/issue_circular.py IssueCircular additional_properties is gone
   - gongyue/models/sign_convention.py SignConvention additional_properties is gone
+
+- check: api
+  changelog: "with the new action `restart`"
+  differences:
+  - "GET /v1/assessments/{id}/docket: response 200.items[].action: x-extensible-enum gains ['restart'] and loses []"
+  - "GET /v1/assessments/{id}/docket: response 200.items[].details: x-details gains ['violation_case restart RestartDetails'] and loses []"
+  - "GET /v1/disputes/{id}/docket: response 200.items[].action: x-extensible-enum gains ['restart'] and loses []"
+  - "GET /v1/disputes/{id}/docket: response 200.items[].details: x-details gains ['violation_case restart RestartDetails'] and loses []"
+  - "GET /v1/inspections/{id}/docket: response 200.items[].action: x-extensible-enum gains ['restart'] and loses []"
+  - "GET /v1/inspections/{id}/docket: response 200.items[].details: x-details gains ['violation_case restart RestartDetails'] and loses []"
+  - "GET /v1/reports/{id}/docket: response 200.items[].action: x-extensible-enum gains ['restart'] and loses []"
+  - "GET /v1/reports/{id}/docket: response 200.items[].details: x-details gains ['violation_case restart RestartDetails'] and loses []"
+  - "GET /v1/violation-cases/{id}/docket: response 200.items[].action: x-extensible-enum gains ['restart'] and loses []"
+  - "GET /v1/violation-cases/{id}/docket: response 200.items[].details: x-details gains ['violation_case restart RestartDetails'] and loses []"
+  - "GET /v1/violation-cases/{id}/merged-statements: response 200.items[].entry.action: x-extensible-enum gains ['restart'] and loses []"
+  - "GET /v1/violation-cases/{id}/merged-statements: response 200.items[].entry.details: x-details gains ['violation_case restart RestartDetails'] and loses []"
+
+- check: errors
+  changelog: "then answer `paper_not_delivered`"
+  differences:
+  - POST /v1/violation-cases/* can answer 409 paper_not_delivered
+
+- check: demo
+  changelog: "then answer `paper_not_delivered`"
+  edits:
+  - file: deploy/demo/association.py
+    old: "        await self.advance_days(RESPONSE_DAYS)"
+    new: |2-
+              await self.view(case)
+              await self.advance_days(RESPONSE_DAYS)
+  - file: deploy/demo/association.py
+    old: "        await self.advance_days(HEARING_DAYS)"
+    new: |2-
+              await self.view(case)
+              await self.advance_days(HEARING_DAYS)
+  - file: deploy/demo/association.py
+    old: "    async def investigate("
+    new: |2-
+          async def view(self, case):
+              path = f"/v1/violation-cases/{case['id']}"
+              case = await self.officer(3).get(path)
+              (member,) = (one["member_id"] for one in case["participants"] if one["member_id"])
+              respondent = self.as_(f"dev:{member}", member=member)
+              await respondent.request("POST", f"{path}/viewing", {"version": case["version"]}, expect=204)
+
+          async def investigate(
+
+- check: demo
+  changelog: "Without `effective_on`, a cancellation"
+  edits:
+  - file: deploy/demo/association.py
+    old: '        body = {"text": REASONS, "measure": measure}'
+    new: |2-
+              today = (await self.officer(2).get("/v1/register"))["as_of"]
+              body = {"text": REASONS, "measure": measure, "effective_on": today if measure == "cancellation" else None}

@@ -85,7 +85,7 @@ class Comparison:
             return []
         old, new = (taken, given) if self.gets else (given, taken)
         limits = [
-            f"{path}: {word} was {old.get(word, 'absent')} and is {new.get(word, 'absent')}"
+            f"{path}: {word} {_change(word, old, new)}"
             for word in sorted(taken.keys() - STRUCTURE)
             if word not in given or not _is_within(word, given[word], taken[word])
         ]
@@ -178,3 +178,21 @@ def _name(form: Schema) -> str:
     if "const" in form:
         return json.dumps(form["const"], ensure_ascii=False)
     return str(form.get("type", "any value"))
+
+
+def _change(word: str, old: Schema, new: Schema) -> str:
+    """Describe a changed keyword. Of a long list of values, name only those that differ."""
+    if word not in ("x-extensible-enum", "x-details"):
+        return f"was {old.get(word, 'absent')} and is {new.get(word, 'absent')}"
+
+    before, after = (set(_values_in(schema.get(word, []))) for schema in (old, new))
+    return f"gains {sorted(after - before)} and loses {sorted(before - after)}"
+
+
+def _values_in(listed: list[str] | Mapping[str, Mapping[str, Schema]]) -> Iterator[str]:
+    if isinstance(listed, list):
+        yield from listed
+        return
+    for kind, actions in listed.items():
+        for action, details in actions.items():
+            yield f"{kind} {action} {details['$ref'].rpartition('/')[2]}"

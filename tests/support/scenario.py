@@ -3,10 +3,10 @@
 import itertools
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
-from functools import partial
+from functools import cached_property, partial
 from typing import Any
 
-from deploy.demo.association import Association
+from deploy.demo.association import REASONS, Association, Matter
 from deploy.demo.caller import Caller, path_of
 from deploy.demo.member_list import invented_member_list
 from deploy.demo.published import convention_import_body
@@ -15,12 +15,71 @@ from tests.support.amendments.convention import HOLIDAYS_OFF
 from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
 
+RESPONSE_DAYS = 16
+HEARING_DAYS = 15
+"""The days after which a respondent's time has run out, without public holidays."""
+
 _LISTS = itertools.count(1000)
+_ANY_LATER_VERSION = 1000
 _CSV = {"Content-Type": "text/csv"}
 
 
 class Scenario(Association):
-    """The members and officers of one end-to-end test, with shortcuts for common API calls."""
+    """The members and officers of one end-to-end test, with shortcuts for common API calls.
+
+    Unless a test turns ``members_look`` off, the respondents of the cases in which an officer was assigned open their
+    papers before the clock advances.
+    """
+
+    members_look = True
+
+    @cached_property
+    def _cases(self) -> dict[str, Matter]:
+        return {}
+
+    async def assign(self, officer: int, case: Matter, capacity: str) -> None:
+        await super().assign(officer, case, capacity)
+        self._cases[case["id"]] = case
+
+    async def advance_days(self, days: int) -> None:
+        for case in self._cases.values():
+            await self.open_papers(case)
+        await super().advance_days(days)
+
+    async def open_papers(self, case: Matter) -> None:
+        """Open a case's papers as whichever of the members can."""
+        if not self.members_look:
+            return
+
+        for place in range(len(self.units)):
+            viewing = {"version": _ANY_LATER_VERSION}
+            response = await self.unit(place).request("POST", f"{path_of(case)}/viewing", viewing)
+            if response.is_success:
+                return
+
+    async def post_papers(self, case: Matter, *, by_hand: bool = False) -> None:
+        """Record that the papers of the case's deadlines that are on hold were posted today."""
+        officer = self.officer(3)
+        body = {"posted_on": await self.today(), "by_hand": by_hand}
+        for deadline in (await officer.get(path_of(case)))["deadlines"]:
+            if deadline["is_on_hold"]:
+                await officer.act(case, f"letters/{deadline['awaited_paper']}/posting", body)
+
+    async def decide(self, case: Matter, measure: str | None) -> Matter:
+        """Take a violation case to its decision. A cancellation takes effect at once."""
+        if measure != "cancellation":
+            return await super().decide(case, measure)
+
+        await self.hear(case, measure)
+        return await self.expel_at_once(self.officer(2), case)
+
+    async def expel_at_once(self, decider: Caller, case: Matter) -> Matter:
+        decision = {"text": REASONS, "measure": "cancellation", "effective_on": await self.today()}
+        decided: Matter = await decider.act(case, "decision", decision)
+        return decided
+
+    async def today(self) -> str:
+        return str((await self.with_role(Role.REGISTRAR).get("/v1/register"))["as_of"])
 
     def public(self) -> Caller:
         """Return an anonymous API client."""

@@ -196,7 +196,7 @@ class CasesContext(RequestContext):
         row = await read_matter(self.db, self.actor, procedure, matter_id)
         (view,) = await self.views_of([row], procedure)
 
-        if Action.DECISION in view.allowed_actions:
+        if {Action.DECISION, Action.RECONSIDERATION}.intersection(view.allowed_actions):
             rulebook = await find_rulebook(self.db, row.rulebook_version) or REFERENCE_RULEBOOK
             effective_on = proposed_effective_date(rulebook, civil_day(row.now, self.db.zone))
             view = view.model_copy(update={"proposed_effective_on": effective_on})

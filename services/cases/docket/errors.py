@@ -186,6 +186,17 @@ class NotHeardYet(Conflict):
     title = Text("尚未听取被调查单位的陈述", "The respondent has not been heard yet")
 
 
+class PaperNotDelivered(Conflict):
+    """The paper of docket entry ``entry`` has not reached the respondent, so its deadline is on hold. Post the paper or
+    deliver it by hand, and record that.
+
+    The deadline restarts with that record, or when the respondent opens the case online.
+    """
+
+    zh = "案卷第 ``entry`` 项文书尚未送达被调查单位，其期限暂停计算。请寄出或直接送交该文书，并予以登记。"
+    title = Text("文书尚未送达被调查单位", "The paper has not reached the respondent")
+
+
 class ConditionMissing(Conflict):
     """A measure requires at least one allegation for which both a breach and an adverse effect have been verified
     (Art. 23).

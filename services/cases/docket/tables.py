@@ -122,6 +122,8 @@ deadlines = Table(
     Column("remind_at", Instant),
     Column("met_at", Instant),
     Column("missed_at", Instant),
+    Column("awaited_paper", Integer, comment="The entry that has yet to reach the respondent"),
+    Column("hold_at", Instant, comment="When that paper goes by post. Null once it does"),
 )
 IS_RUNNING = deadlines.c.met_at.is_(None) & deadlines.c.missed_at.is_(None)
 Index("ix_deadlines_running", deadlines.c.ends_at, postgresql_where=IS_RUNNING)
@@ -129,6 +131,11 @@ Index(
     "ix_deadlines_reminders",
     deadlines.c.remind_at,
     postgresql_where=IS_RUNNING & deadlines.c.remind_at.is_not(None),
+)
+Index(
+    "ix_deadlines_holds",
+    deadlines.c.hold_at,
+    postgresql_where=IS_RUNNING & deadlines.c.hold_at.is_not(None),
 )
 
 watched_days = Table(
@@ -153,6 +160,8 @@ postings = Table(
     Column("posted_on", Date),
     Column("marked_after", Integer),
     Column("kind", String(40), nullable=False),
+    Column("by_hand", Boolean, nullable=False, server_default=text("false")),
+    Column("unopened_at", Instant, comment="For a paper issued online: when it had to go by post"),
     comment="The docket entries that must reach the respondent by post",
 )
 
@@ -163,6 +172,15 @@ sign_ins = Table(
     Column("roles", ARRAY(String(20)), nullable=False),
     Column("last_on", Date, nullable=False),
     comment="The case officers and mediators whose roles come from an external identity provider",
+)
+
+openings = Table(
+    "openings",
+    metadata,
+    Column("matter_id", IdText, ForeignKey("matters.id"), primary_key=True),
+    Column("number", Integer, primary_key=True, autoincrement=False),
+    Column("opened_on", Date),
+    comment="The papers that start a respondent's deadline, and the day on which it opened them",
 )
 
 unit_identifiers = Table(

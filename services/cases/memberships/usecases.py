@@ -4,7 +4,11 @@ from datetime import date
 
 from services.cases.disputes.usecases import follow_party_change
 from services.cases.docket.domain.acts import Effect, Extension
-from services.cases.docket.domain.expulsion import effect_in_force, was_stayed
+from services.cases.docket.domain.expulsion import (
+    effect_in_force,
+    ended_before_delivery,
+    was_stayed,
+)
 from services.cases.docket.domain.lifecycle import Action, Capacity
 from services.cases.docket.domain.matter import Matter, Participant
 from services.cases.docket.domain.place import Handover, Place, TerminationReversal
@@ -34,6 +38,7 @@ from services.cases.docket.usecases.docket import (
     rulebook_of,
 )
 from services.cases.docket.usecases.places import save_places
+from services.cases.docket.usecases.postings import post_unopened_papers
 from services.cases.violations.usecases.publication import publish_late_measure
 from shared.contracts.base import RegisterChange
 from shared.contracts.cases import (
@@ -131,8 +136,14 @@ async def record_cancellation_effect(tx: Transaction, case_id: str, effect: Effe
     if not case_id.startswith(VIOLATION_CASE.prefix):
         return
     matter = await lock_matter(tx, case_id)
-    if effect.effective_on and was_stayed(matter, effect.effective_on, tx.zone):
-        return
+    rulebook = await rulebook_of(tx, matter)
+    matter = await post_unopened_papers(tx, matter, rulebook)  # the timer may be late
+
+    if ended_on := effect.effective_on:
+        if was_stayed(matter, ended_on, tx.zone):
+            return
+        if ended_before_delivery(matter, ended_on, rulebook, tx.zone):
+            return
     if effect.outcome == "moot" and effect == effect_in_force(matter):  # announced once more
         return
     await _add_effect(tx, matter, effect)

@@ -1,1 +1,1 @@
-"""Papers that are sent by post, because nobody can open cases for the respondent."""
+"""How papers reach the respondent: it opens them online, or they are sent by post."""

@@ -8,7 +8,7 @@ from pydantic import Field
 from services.cases.docket.domain.papers import PaperKind
 from services.cases.docket.schemas.views import CASE, UNIT, extensible_enum
 from shared.http.responses.views import View, request_example, response_example
-from shared.http.strict import Body, Day
+from shared.http.strict import Body, Day, Flag, Int32
 
 Kind = Annotated[
     str,
@@ -20,11 +20,33 @@ Kind = Annotated[
 
 
 class PostCasePaper(Body):
-    """The day on which a printed paper was posted."""
+    """The day on which a printed paper was posted, or delivered by hand."""
 
     model_config = request_example({"posted_on": "2026-10-09"})
 
     posted_on: Day
+    by_hand: Annotated[
+        Flag, Field(description="Whether the paper was handed over instead of posted.")
+    ] = False
+
+
+class ViewCase(Body):
+    """The state of a violation case that a person has been shown."""
+
+    model_config = request_example({"version": 3})
+
+    version: Annotated[
+        Int32, Field(ge=1, description="The case's `version`. Later papers stay unopened.")
+    ]
+
+
+class PaperOpeningOut(View):
+    """A paper that starts the respondent's deadline. `number` is that of its docket entry."""
+
+    number: int
+    opened_on: Annotated[
+        date | None, Field(description="The day on which the respondent first opened it online.")
+    ]
 
 
 class CasePostingOut(View):
@@ -42,10 +64,17 @@ class CasePostingOut(View):
         Field(description="Whether the paper was replaced, or the case ended without a decision."),
     ]
     kind: Kind
+    by_hand: Annotated[
+        bool, Field(description="Whether `posted_on` is the day of a delivery by hand.")
+    ] = False
+    was_issued_online: Annotated[
+        bool,
+        Field(description="Whether the respondent could open the paper, but did not in time."),
+    ] = False
 
 
 class CasePostingsOut(View):
-    """The papers of a violation case that the respondent could not open when they were served."""
+    """The papers of a violation case that go by post, and those that the respondent has opened online."""
 
     model_config = response_example(
         {
@@ -69,6 +98,7 @@ class CasePostingsOut(View):
         bool, Field(description="Whether a paper that is served now would have to be posted.")
     ]
     papers: list[CasePostingOut]
+    openings: Annotated[list[PaperOpeningOut], Field(default_factory=list)]
 
 
 class UnpostedPaperOut(View):

@@ -5,7 +5,7 @@ from datetime import date
 from functools import cache
 from typing import Any
 
-from sqlalchemy import Row, Select, and_, bindparam, exists, or_, select
+from sqlalchemy import Row, Select, and_, bindparam, exists, func, or_, select
 
 from services.cases.docket.domain.lifecycle import Action, Capacity
 from services.cases.docket.domain.matter import Matter
@@ -15,7 +15,7 @@ from services.cases.docket.domain.work_reminders import OpenWork
 from services.cases.docket.store.allowed_actions import matter_from_row
 from services.cases.docket.store.views import IS_CURRENT_PARTICIPANT, kind_params, visible_matters
 from services.cases.docket.store.visibility import CallerTraits, caller_params, visible_to
-from services.cases.docket.tables import docket_entries, matters, participants, postings
+from services.cases.docket.tables import docket_entries, matters, openings, participants, postings
 from services.cases.officers.store import HIDDEN_ID
 from shared.db.pagination import paginated
 from shared.db.transaction import Reader, Transaction
@@ -46,7 +46,12 @@ _IS_OBSOLETE = exists().where(
 )
 """SQL condition: a later entry has replaced the paper, or has ended its case without a decision."""
 
-_IS_PENDING = and_(postings.c.posted_on.is_(None), ~_IS_OBSOLETE)
+_IS_OPENED = exists().where(
+    openings.c.matter_id == postings.c.matter_id,
+    openings.c.number == postings.c.number,
+    openings.c.opened_on.is_not(None),
+)
+_IS_PENDING = and_(postings.c.posted_on.is_(None), ~_IS_OBSOLETE, ~_IS_OPENED)
 _WITH_ENTRIES = postings.join(matters, matters.c.id == postings.c.matter_id).join(
     docket_entries,
     and_(
@@ -92,7 +97,11 @@ async def get_respondent(db: Reader, case_id: str, actor: Actor) -> str:
 @cache
 def _postings_of_case(traits: CallerTraits) -> Select[Any]:
     return (
-        select(postings, _IS_OBSOLETE.label("is_obsolete"))
+        select(
+            postings,
+            _IS_OBSOLETE.label("is_obsolete"),
+            postings.c.unopened_at.is_not(None).label("was_issued_online"),
+        )
         .select_from(_WITH_ENTRIES)
         .where(matters.c.id == bindparam("id"), visible_to(traits, docket_entries))
         .order_by(postings.c.number)
@@ -103,6 +112,30 @@ async def list_postings(db: Reader, case_id: str, actor: Actor) -> Sequence[Row[
     """Return the postings of the docket entries that ``actor`` can see in a case, oldest first."""
     return await db.rows(
         _postings_of_case(CallerTraits.of(actor)), id=case_id, **case_params(actor)
+    )
+
+
+@cache
+def _openings_of_case(traits: CallerTraits) -> Select[Any]:
+    return (
+        select(openings)
+        .join(matters, matters.c.id == openings.c.matter_id)
+        .join(
+            docket_entries,
+            and_(
+                docket_entries.c.matter_id == openings.c.matter_id,
+                docket_entries.c.number == openings.c.number,
+            ),
+        )
+        .where(matters.c.id == bindparam("id"), visible_to(traits, docket_entries))
+        .order_by(openings.c.number)
+    )
+
+
+async def list_openings(db: Reader, case_id: str, actor: Actor) -> Sequence[Row[Any]]:
+    """Return the visible papers of a case that start a deadline, with the day of their opening, oldest first."""
+    return await db.rows(
+        _openings_of_case(CallerTraits.of(actor)), id=case_id, **case_params(actor)
     )
 
 
@@ -137,22 +170,27 @@ async def load_cases(db: Reader, ids: Sequence[str], actor: Actor) -> list[Matte
     return [matter_from_row(row, VIOLATION_CASE) for row in rows]
 
 
-async def mark_posted(tx: Transaction, case: Matter, number: int, posted_on: date) -> None:
+async def mark_posted(
+    tx: Transaction, case: Matter, number: int, posted_on: date, *, by_hand: bool
+) -> None:
     """Store the day on which a paper was posted, unless it already has one."""
     await tx.run(
         """
-        UPDATE postings SET posted_on = :posted_on, marked_after = :version
+        UPDATE postings SET posted_on = :posted_on, by_hand = :by_hand, marked_after = :version
         WHERE matter_id = :id AND number = :number AND posted_on IS NULL
         """,
         id=case.id,
         number=number,
         posted_on=posted_on,
+        by_hand=by_hand,
         version=case.version,
     )
 
 
 _PAPER_WORK = (
-    select(HIDDEN_ID, docket_entries.c.entered_at).select_from(_WITH_ENTRIES).where(_IS_PENDING)
+    select(HIDDEN_ID, func.coalesce(postings.c.unopened_at, docket_entries.c.entered_at))
+    .select_from(_WITH_ENTRIES)
+    .where(_IS_PENDING)
 )
 
 
@@ -166,7 +204,7 @@ async def unposted_paper_work(tx: Transaction) -> list[OpenWork]:
             due_on=tx.today,
             is_stuck=True,
             vacant_since=None,
-            changed_at=entered_at,
+            changed_at=required_at,
         )
-        for hidden_id, entered_at in rows
+        for hidden_id, required_at in rows
     ]

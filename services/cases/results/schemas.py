@@ -51,7 +51,7 @@ class DevelopmentOut(View):
     | `moot` | The cancellation has no effect, because the membership has ended in another way |
     | `took_effect` | A cancellation that was published as moot has ended the membership after all |
     | `under_appeal`, `reopened` | A review is in progress |
-    | `on_hold` | The cancellation is on hold during that review |
+    | `on_hold` | The cancellation is on hold during that review, or until the ruling has reached the member |
     | `takes_effect` | The cancellation will end the membership |
     """
 

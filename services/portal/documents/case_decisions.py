@@ -8,7 +8,7 @@ from services.portal.client.cases.violation_cases import CaseEntry
 from services.portal.documents.case_record import CaseAtIssue
 from services.portal.documents.model import DocumentBlock, Paragraph
 from services.portal.documents.office import sections, text_paragraphs
-from services.portal.documents.postal_service import POSTAL_TITLES, posting_record
+from services.portal.documents.postal_service import posting_record
 from services.portal.web.i18n import _, localized, pgettext
 from shared.kernel.ids import short_id
 
@@ -39,9 +39,8 @@ class CaseDecision:
 
     def _posting_records(self) -> Iterator[Paragraph]:
         for paper in self.case.docket[:-1]:
-            if posting := self.case.by_post.get(paper.number):
-                title = str(POSTAL_TITLES[posting.kind])
-                yield posting_record(self.case.office, title, paper, posting.posted_on)
+            if paper.number in self.case.by_post and (record := posting_record(self.case, paper)):
+                yield record
 
     def _introduction(self) -> Paragraph:
         """Return the opening of a decision. It dates the service of the allegations, unless they went by post."""

@@ -138,10 +138,14 @@ def _restarts(entry: CaseEntry, rule: str) -> bool:
 
 
 def _moves(entry: CaseEntry, rule: str) -> bool:
-    return entry.action.startswith("extension") and entry.details.deadline in (rule, _SUSPENSION)
+    can_move = entry.action.startswith("extension") or entry.action == "restart"
+    return can_move and entry.details.deadline in (rule, _SUSPENSION)
 
 
 def _day_set_by(move: CaseEntry, rule: str) -> date | None:
+    if move.action == "restart":
+        return move.details.due_on
+
     as_issued = move.details.as_issued
     if as_issued and as_issued.deadline == rule:
         return as_issued.due_on

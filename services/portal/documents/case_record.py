@@ -32,6 +32,8 @@ class PostedPaper:
 
     kind: str
     posted_on: date | None
+    by_hand: bool = False
+    was_issued_online: bool = False
 
 
 @dataclass(frozen=True)
@@ -77,7 +79,9 @@ class CaseAtIssue:
 
     @property
     def goes_by_post(self) -> bool:
-        return self.entry.number in self.by_post
+        """Whether the letter was issued by post. One that was issued online keeps its wording if it is posted later."""
+        posting = self.by_post.get(self.entry.number)
+        return posting is not None and not posting.was_issued_online
 
     @property
     def findings(self) -> list[CaseFinding]:

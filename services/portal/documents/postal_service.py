@@ -1,11 +1,12 @@
 """The kinds of letter in a case, and what a decision says about those that went by post."""
 
-from datetime import date
+from collections.abc import Sequence
 
 from services.portal.client.cases.postings import Posting
 from services.portal.client.cases.violation_cases import CaseEntry
+from services.portal.documents.case_record import CaseAtIssue
 from services.portal.documents.model import Paragraph
-from services.portal.documents.office import IssuingOffice, quoted
+from services.portal.documents.office import quoted
 from services.portal.documents.postal_notices import NOTICE_TITLES
 from services.portal.web.i18n import _, _l
 
@@ -52,13 +53,38 @@ def deadline_started_by(entry: CaseEntry) -> str | None:
     return _DEADLINE_OF_ACTION.get(entry.action)
 
 
-def posting_record(
-    office: IssuingOffice, title: str, paper: CaseEntry, posted_on: date | None
-) -> Paragraph:
-    """State in a decision when an earlier letter (``paper``) was sent by post, or that this had not been recorded."""
-    quoted_title = quoted(title)
-    issued_on = office.day(paper.entered_at)
+def restart_for(paper: CaseEntry, docket: Sequence[CaseEntry]) -> CaseEntry | None:
+    """Return the entry that restarted the paper's deadline when it reached the member."""
+    return next((entry for entry in docket if entry.details.paper == paper.number), None)
 
+
+def posting_record(case: CaseAtIssue, paper: CaseEntry) -> Paragraph | None:
+    """State in a decision how an earlier letter that had to go by post reached the member, or that nothing says so."""
+    office = case.office
+    posting = case.by_post[paper.number]
+    quoted_title = quoted(str(POSTAL_TITLES[posting.kind]))
+    issued_on = office.day(paper.entered_at)
+    posted_on = posting.posted_on
+
+    restart = restart_for(paper, case.docket)
+    if restart and restart.details.delivery == "opening":
+        return Paragraph(
+            _(
+                "The respondent opened the %(title)s of %(date)s online on %(opened)s.",
+                opened=office.day(restart.entered_at),
+                title=quoted_title,
+                date=issued_on,
+            )
+        )
+    if posted_on and posting.by_hand:
+        return Paragraph(
+            _(
+                "The %(title)s of %(date)s was delivered to the respondent by hand on %(delivered)s.",
+                delivered=office.day(posted_on),
+                title=quoted_title,
+                date=issued_on,
+            )
+        )
     if posted_on:
         return Paragraph(
             _(
@@ -68,6 +94,8 @@ def posting_record(
                 date=issued_on,
             )
         )
+    if posting.was_issued_online:  # a later letter has replaced it
+        return None
     return Paragraph(
         _(
             "The respondent could not open the %(title)s of %(date)s online when it was issued, and no posting had "

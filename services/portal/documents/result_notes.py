@@ -45,6 +45,7 @@ def result_annotations(
 
 
 def _developments(result: Result) -> Iterator[Note]:
+    is_under_appeal = any(development.kind == "under_appeal" for development in result.developments)
     texts = {
         "set_aside": _(
             "The decision has been set aside. No breach of the convention is established."
@@ -54,7 +55,9 @@ def _developments(result: Result) -> Iterator[Note]:
         "took_effect": _("The cancellation of membership has taken effect after all."),
         "under_appeal": _("The decision has been appealed. The review is not finished."),
         "reopened": _("The association has reopened the case. The review is not finished."),
-        "on_hold": _("The cancellation of membership is on hold during the appeal."),
+        "on_hold": _("The cancellation of membership is on hold during the appeal.")
+        if is_under_appeal
+        else _("The cancellation of membership is on hold."),
         "takes_effect": _("The cancellation of membership takes effect on this day."),
     }
     for development in result.developments:

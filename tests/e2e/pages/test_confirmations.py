@@ -143,7 +143,7 @@ async def test_the_second_half_of_a_double_click_does_not_confirm(decision):
     assert await decision.locator("dialog").is_visible()
 
 
-async def test_going_back_keeps_the_input_and_a_change_gets_its_own_sentence(decision):
+async def test_going_back_keeps_the_input_and_a_change_gets_its_own_sentence(decision, work):
     file = {"name": "证据.pdf", "mimeType": "application/pdf", "buffer": b"%PDF-1.7"}
     await decision.set_input_files("[type=file]", file)
     await decision.click(SEND)
@@ -151,7 +151,7 @@ async def test_going_back_keeps_the_input_and_a_change_gets_its_own_sentence(dec
 
     await decision.keyboard.press("Escape")
     await decision.check("[name=measure][value=cancellation]")
-    await decision.fill("[name=effective_on]", "")
+    await decision.fill("[name=effective_on]", await work.scenario.today())
     await decision.click(SEND)
 
     expected = f"Membership of {ACCUSED} ends today, before its time to appeal has run out."

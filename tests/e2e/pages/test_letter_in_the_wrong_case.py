@@ -2,7 +2,7 @@
 
 import pytest
 
-from deploy.demo.association import CONDUCT
+from deploy.demo.association import CONDUCT, Association
 from deploy.demo.postal_member import revoke_demo_account
 from services.portal.sign_in import ACTING_FOR_COOKIE
 from shared.kernel.actor import Role
@@ -65,10 +65,17 @@ async def record_the_wrong_defence(they, path, name):
     await they.do(f"登记{name}的来函", letter)
 
 
+async def open_papers(case):
+    found = await case.office.officer(5).get(case.path)
+    await Association.open_papers(case.office, found)  # member B is not among the office's own
+
+
 async def decide(suite, case):
     """Let the member's deadlines pass, and return the number of the decision."""
+    await open_papers(case)
     await suite.advance(20)  # the deadline for the response
     await case.as_officer(INVESTIGATOR, "findings", FINDINGS)
+    await open_papers(case)
     await suite.advance(20)  # the deadline for the hearing
     await case.assign(DECIDER, "decider")
     return (await case.as_officer(DECIDER, "decision", DECISION))["version"]

@@ -121,6 +121,7 @@ async def case_with_an_overdue_response(suite, office, respondent):
     case = await office.officer(5).post("/v1/violation-cases", opening, expect=201)
     await act(office, INVESTIGATOR, case, "assignment", {"capacity": "investigator", **NO_CONFLICT})
     await act(office, INVESTIGATOR, case, "service", STATEMENT)
+    await office.open_papers(case)
     await suite.advance(20)  # the response is due after 15 days
     return case
 
@@ -128,6 +129,7 @@ async def case_with_an_overdue_response(suite, office, respondent):
 async def decide(suite, office, case):
     """Return the page of the printed decision."""
     await act(office, INVESTIGATOR, case, "findings", FINDINGS)
+    await office.open_papers(case)
     await suite.advance(20)  # the deadline for the hearing passes
     await act(office, DECIDER, case, "assignment", {"capacity": "decider", **NO_CONFLICT})
     decided = await act(office, DECIDER, case, "decision", DECISION)

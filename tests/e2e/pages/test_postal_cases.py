@@ -15,9 +15,6 @@ from tests.support.scenario import Scenario
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
-CONFIRMED = {"despite_unsent": True}
-UNSENT = "尚有文书未寄给被调查单位"
-
 
 @pytest.mark.timeout(600)
 async def test_a_member_without_an_account_gets_its_papers_by_post(
@@ -27,7 +24,7 @@ async def test_a_member_without_an_account_gets_its_papers_by_post(
     path = page_of(await member.case(0))
     async with covering(browser, suite, [postings.router], screenshots) as they:
         posted_on = await post_the_allegations_late(they, path)
-        await expel_without_posting_the_findings(they, path)
+        await expel(they, path)
         await check_the_decision(they, path, posted_on)
         await publish_and_reopen(they, path)
         await remove_the_address(they, member, path)
@@ -55,15 +52,17 @@ async def post_the_allegations_late(they: CoveringVisitor, path: str) -> date:
     letter = printed_text(they.page.source)
     assert f"100000{ADDRESS}{POSTAL_MEMBER}" in letter
     assert "登录" not in letter
+    assert f"届满日不早于{in_chinese(today + timedelta(15))}" in letter
+    they.keep_response("cover")
     await they.sees("协会尚未登记办公地址")
     await they.follow("标记为已寄出")
     they.keep_response("posting")
     await they.do("标记为已寄出")
 
-    await they.sees("已延误3天")
-    until = today + timedelta(15)
-    await they.do("延长期限", {"until": str(until), "text": "文书晚寄三日。"})
-    assert "已延误" not in they.page.text()
+    await they.sees("期限重新起算")
+    until = today + timedelta(18)
+    extension = {"deadline": "答辩", "until": str(until), "text": "该单位来电申请延期。"}
+    await they.do("延期或中止", extension)
     await they.sees("尚未寄出：期限变更通知书")
     await they.do("标记为已寄出")
     await they.follow("调查通知书")
@@ -72,7 +71,7 @@ async def post_the_allegations_late(they: CoveringVisitor, path: str) -> date:
     return today
 
 
-async def expel_without_posting_the_findings(they: CoveringVisitor, path: str) -> None:
+async def expel(they: CoveringVisitor, path: str) -> None:
     await they.suite.advance(20)
     await go(they, "case_officer", path)
     findings = {
@@ -85,22 +84,24 @@ async def expel_without_posting_the_findings(they: CoveringVisitor, path: str) -
     await they.follow("打印文书")
     await they.sees("调查人建议取消公约成员资格")
     they.keep_response("findings")
-    await go(they, "case_officer", f"{path}/findings")
-    await they.sees(UNSENT)
+
+    await they.suite.advance(20)
+    await go(they, "case_officer", path)
+    await they.sees("该单位的期限暂停计算")
+    they.keep_response("on-hold")
+    await they.do("标记为已寄出", {"by_hand": True})
 
     await they.suite.advance(20)
     ends_on = await they.today() + timedelta(40)
     await go(they, "case_officer-2", path)
     await they.do("承办此案", {"no_conflict": True})
     decision = {"measure": "取消", "effective_on": str(ends_on), "text": "情节严重，造成不良影响。"}
-    await they.refused("作出处理决定", decision, UNSENT)
-    they.keep_response("confirmation")
-    await go(they, "case_officer-2", path)
-    await they.do("作出处理决定", decision | CONFIRMED)
+    await they.do("作出处理决定", decision)
+    await they.sees("取消成员资格暂不生效")
     they.keep_response("decided")
 
     await go(they, "case_officer-2", "/")
-    await they.sees(f"打印并寄出处理决定书 · 成员资格终止日期：{in_chinese(ends_on)}")
+    await they.sees("打印并寄出处理决定书")
     they.keep_response("tasks")
 
 
@@ -110,21 +111,20 @@ async def check_the_decision(they: CoveringVisitor, path: str, posted_on: date) 
     they.keep_response("decision")
     decision = printed_text(they.page.source)
     assert f"《调查通知书》已于{in_chinese(posted_on)}向被调查单位寄出" in decision
-    assert "《调查结论告知书》，被调查单位当时无法在线查阅" in decision
+    assert "直接送交被调查单位" in decision
     assert "送达" not in decision
 
     await go(they, "case_officer-2", path)
     await they.do("标记为已寄出")
-    await they.sees("已延误20天。 提起重审")
+    await they.sees("成员资格终止日期")
     await they.follow("处理决定书")
     assert printed_text(they.page.source) == decision
 
 
 async def publish_and_reopen(they: CoveringVisitor, path: str) -> None:
     await go(they, "case_officer-2", path)
-    await they.refused("发布通报", {}, UNSENT)
-    await they.do("发布通报", CONFIRMED)
-    await they.do("提起重审", {"text": "调查结论未及时寄出，应听取该单位意见。"})
+    await they.do("发布通报")
+    await they.do("提起重审", {"text": "发现新的证据，应听取该单位意见。"})
     await they.sees("尚未寄出：重审通知书")
     await they.follow("重审通知书")
     await they.sees("寄达协会")

@@ -114,3 +114,17 @@ async def test_the_mediator_becomes_a_reader_of_the_claim_and_of_no_other_entry(
     ]
     query = "SELECT id FROM matters WHERE 'mediator' = ANY (visible_to) ORDER BY id"
     assert await old.rows(query) == [("dsp_new",), ("dsp_old",)]
+
+
+async def test_a_running_deadline_awaits_no_paper(old):
+    await store_matter(old, "cas_1")
+    await old.execute(ENTRY, "cas_1", 1, "service", [])
+    await old.execute("INSERT INTO postings VALUES ('cas_1', 1, 'mem_1')")
+    await old.execute(
+        "INSERT INTO deadlines VALUES ('cas_1', 'violation.response_term', '22', '2026-11-02', now())"
+    )
+
+    await old.upgrade()
+
+    deadlines = await old.rows("SELECT due_on, awaited_paper, hold_at FROM deadlines")
+    assert deadlines == [(date(2026, 11, 2), None, None)]

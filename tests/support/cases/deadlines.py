@@ -29,5 +29,6 @@ async def suspend(case: Case, days: int, by: int = 1, expect: int = 200) -> Any:
 
 async def advance_days(office: CaseOffice, days: int) -> None:
     """Advance the test clock, and run the timer for deadlines."""
+    await office.open_papers()
     await office.execute("UPDATE test_clock SET advance = advance + :span", span=timedelta(days))
     await office.run_timer("run_deadlines")

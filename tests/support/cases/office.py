@@ -6,6 +6,8 @@ from typing import Any
 from sqlalchemy import text
 
 from deploy.demo.caller import Caller
+from services.cases.docket.store.matters import lock_matter
+from services.cases.docket.usecases.docket import open_papers
 from services.cases.handlers import when_register_changed
 from services.cases.violations.domain import Version
 from services.cases.violations.store import save_version_copy
@@ -19,12 +21,19 @@ PROVISIONS = ["art_9", "art_13"]
 _PUBLISHED_EVENTS = text(
     "SELECT CAST(body AS json) -> 'data' FROM outgoing_events WHERE type = :type ORDER BY position"
 )
+_CASES_WITH_UNOPENED_PAPERS = text(
+    "SELECT DISTINCT matter_id FROM deadlines WHERE hold_at IS NOT NULL AND met_at IS NULL"
+)
 
 
 class CaseOffice(RosterOffice):
-    """The running cases service with API clients for members and officers. ``units`` holds the member ids."""
+    """The running cases service with API clients for members and officers. ``units`` holds the member ids.
+
+    Unless a test turns ``members_look`` off, respondents open their papers before the clock advances.
+    """
 
     units: list[str]
+    members_look = True
 
     @classmethod
     async def create(cls, app: RunningApp, service: Service, members: int = 8) -> "CaseOffice":
@@ -69,8 +78,18 @@ class CaseOffice(RosterOffice):
         async with self.database.begin() as tx:
             return [data for (data,) in await tx.rows(_PUBLISHED_EVENTS, type=type_)]
 
+    async def open_papers(self) -> None:
+        """Open the awaited papers of the respondents that can do so online."""
+        if not self.members_look:
+            return
+        async with self.database.begin() as tx:
+            for (case_id,) in await tx.rows(_CASES_WITH_UNOPENED_PAPERS):
+                case = await lock_matter(tx, case_id)
+                await open_papers(tx, case, up_to=case.version)
+
     async def advance_days(self, days: int) -> None:
         """Advance the clock day by day, and process the reminders and missed deadlines of each day."""
+        await self.open_papers()
         for _ in range(days):
             await self.execute("UPDATE test_clock SET advance = advance + interval '1 day'")
             await self.run_timer("run_deadlines")

@@ -33,6 +33,7 @@ async def advance_and_list_reminders(
     """Advance the clock by ``days`` in one step. Return the days on which ``role`` was reminded, as offsets after
     today.
     """
+    await office.open_papers()
     clock = ClockWithoutRelay([ClockedService(office.service, office.database)])
     async with office.database.begin() as tx:
         now, today = tx.now, tx.today

@@ -34,6 +34,7 @@ class CasePages:
     def __init__(self, office: CaseOffice, http: httpx.AsyncClient) -> None:
         self._office = office
         self._http = http
+        self.headers = http.headers
 
     async def open(self, who: Who, path: str) -> str:
         """Return the HTML of the English portal page for the API path ``path``, asserting status 200."""

@@ -3,7 +3,7 @@
 from typing import Any
 
 from tests.support.cases.office import CaseOffice
-from tests.support.cases.violation_case import FINDINGS, STATEMENT, C, Case
+from tests.support.cases.violation_case import C, Case
 
 
 async def served_by_post(office: CaseOffice) -> Case:
@@ -28,10 +28,7 @@ async def post_today(case: Case, number: int, *, officer: int = 1, expect: int =
     return await case.as_officer(officer, f"letters/{number}/posting", body, expect)
 
 
-async def expel_in_silence(case: Case, **decision: Any) -> None:
-    """Let both of the member's deadlines pass, and cancel its membership."""
-    await case.office.advance_days(16)
-    await case.as_officer(1, "findings", FINDINGS | {"intended": "cancellation"})
-    await case.office.advance_days(15)
-    await case.assign(2, "decider")
-    await case.as_officer(2, "decision", {**STATEMENT, "measure": "cancellation", **decision})
+async def view(case: Case, *, version: int | None = None) -> None:
+    """Show the case to the respondent's representative, by default with all its papers."""
+    version = version or (await case.office.officer().get(case.path))["version"]
+    await case.unit.request("POST", f"{case.path}/viewing", {"version": version}, expect=204)

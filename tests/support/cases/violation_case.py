@@ -69,14 +69,20 @@ class Case:
     async def decide(self, measure: str | None, found: Any = None) -> None:
         """Take the case through service, response and findings to a decision with the sanction ``measure``.
 
-        ``found`` replaces the investigator's default finding.
+        ``found`` replaces the investigator's default finding. A cancellation takes effect at once.
         """
         await self.serve()
         await self.do(self.unit, "response", COMPLETE_RESPONSE)
         await self.as_officer(1, "findings", {**FINDINGS, "findings": [found or finding(1)]})
         await self.office.advance_days(15)
         await self.assign(2, "decider")
-        await self.as_officer(2, "decision", {**STATEMENT, "measure": measure})
+        decision = await self.expulsion_at_once() if measure == "cancellation" else STATEMENT
+        await self.as_officer(2, "decision", {**decision, "measure": measure})
+
+    async def expulsion_at_once(self) -> dict[str, str]:
+        """Return the body of a ruling that cancels the membership today."""
+        async with self.office.database.begin() as tx:
+            return {**STATEMENT, "measure": "cancellation", "effective_on": str(tx.today)}
 
     async def publish(self, zh: str = "结果。", by: int = 2, **more: Any) -> Any:
         """Publish the case result as officer number ``by`` (by default the decider) and return the published result."""

@@ -3,7 +3,7 @@
 import random
 from typing import Any
 
-from deploy.demo.association import HEARING_DAYS, NO_CONFLICT, RESPONSE_DAYS, finding
+from deploy.demo.association import NO_CONFLICT, finding
 from deploy.demo.caller import path_of
 from deploy.demo.member_list import invented_identifier
 from deploy.demo.postal_member import revoke_demo_account
@@ -11,7 +11,13 @@ from shared.kernel.actor import Role
 from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
 from tests.support.requests.world import a_circular, application_fields
-from tests.support.scenario import Scenario, ensure_convention, scenario_of
+from tests.support.scenario import (
+    HEARING_DAYS,
+    RESPONSE_DAYS,
+    Scenario,
+    ensure_convention,
+    scenario_of,
+)
 
 ASSOCIATION = {
     "name_zh": "云川市互联网行业协会",
@@ -166,10 +172,12 @@ class Paperwork:
     async def prepare_expulsion(self, case: Json) -> None:
         """Let the respondent's deadlines pass, even if holidays move them, and assign the decider."""
         scenario = self.scenario
+        await scenario.post_papers(case)
         await scenario.advance_days(RESPONSE_DAYS + 10)
         found = {"findings": [finding(1) | {"reasons": EVIDENCE}], "intended": "cancellation"}
         await scenario.do(scenario.officer(1), case, "findings", text="调查结束。", **found)
 
+        await scenario.post_papers(case)
         await scenario.advance_days(HEARING_DAYS + 10)
         await scenario.assign(2, case, "decider")
 

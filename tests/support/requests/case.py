@@ -245,6 +245,11 @@ async def mark_letter_in_error(world: World) -> Request:
     return Request("POST", f"{path}/letter-in-error", Who.CASE_OFFICER, body)
 
 
+async def view_case(world: World) -> Request:
+    case = await served_by_officer(world)
+    return Request("POST", f"{path_of(case)}/viewing", Who.FULL, {"version": case["version"]})
+
+
 async def post_case_paper(world: World) -> Request:
     investigator = officer(world, 1)
     opening = {"respondent": await world.imported_member(), **STATEMENT, "allegations": [CONDUCT]}
@@ -391,6 +396,7 @@ CASE_REQUESTS = (
     file_assessment,
     record_case_letter,
     post_case_paper,
+    view_case,
     mark_letter_in_error,
     record_inspection_letter,
     mark_assessment_letter_in_error,

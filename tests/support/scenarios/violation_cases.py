@@ -2,11 +2,11 @@
 
 from typing import Any
 
-from deploy.demo.association import HEARING_DAYS, Matter
+from deploy.demo.association import Matter
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
 from tests.support.eventually import eventually
-from tests.support.scenario import Scenario
+from tests.support.scenario import HEARING_DAYS, Scenario
 
 A, B, C = range(3)
 STATEMENT: dict[str, Any] = {"text": "说明。"}

@@ -211,7 +211,7 @@ def _decision(world: World, state: CaseState, random: Random) -> dict[str, Any]:
     # Unless the deadline falls on a day off, the proposed day is the sixteenth.
     return {
         "measure": "cancellation",
-        "effective_on": world.day(random, None, None, 5, 16, 16, 19, 35),
+        "effective_on": world.day(random, None, 0, 0, 5, 16, 16, 19, 35),
     }
 
 

@@ -12,6 +12,7 @@ from tests.support.suite_walk.step import Step
 from tests.support.suite_walk.world import NAME_PATTERN, World, company_name
 
 LETTERS = ("service", "findings", "decision", "reconsideration")
+COVER_LETTER = "现随函寄送"
 NAME_CORRECTED = "未获协会认可"
 LETTER_REMOVED = "误登记"
 ABOUT_STATEMENTS = re.compile("来函|陈述|申辩|复核请求|申请复核")
@@ -136,8 +137,9 @@ def _without_names(paragraph: str) -> str:
 
 
 async def _read(world: World, address: PaperAddress) -> PrintedPaper:
-    """Return a page's paper. A reply slip counts as part of its circular."""
-    first, *slips = printed_papers(await read_page(world, address.path, address.reader))
+    """Return a page's paper. A reply slip counts as part of its circular, but a cover letter has its own date."""
+    papers = printed_papers(await read_page(world, address.path, address.reader))
+    first, *slips = (paper for paper in papers if COVER_LETTER not in "".join(paper.body))
     first.body.extend(line for slip in slips for line in slip.body)
     return first
 

@@ -4,8 +4,10 @@ from datetime import date, datetime, timedelta
 from random import Random
 
 from deploy.trial.suite import SERVICES
+from services.cases.docket.store.matters import lock_matter
+from services.cases.docket.usecases.docket import open_papers
 from tests.support.suite_walk.step import Step
-from tests.support.suite_walk.world import World
+from tests.support.suite_walk.world import OBSERVER, World
 
 DRIFT = timedelta(minutes=5)
 """Each day of a walk begins this much later than the last. So real time never decides whether whole days have passed."""
@@ -46,9 +48,22 @@ async def choose_release(world: World, random: Random) -> Step | None:
 
 async def advance(world: World, step: Step) -> None:
     """Jump to a day. The timers catch up, as they do after an outage."""
+    await _deliver_papers(world)
     world.now = datetime.combine(date.fromisoformat(step.target), world.now.timetz()) + DRIFT
     await world.stack.set_clock(world.now)
     await world.stack.run_timers()
+
+
+async def _deliver_papers(world: World) -> None:
+    """Let each awaited paper reach its respondent on the day of its issue."""
+    query = "SELECT matter_id, awaited_paper, hold_at FROM deadlines WHERE awaited_paper IS NOT NULL AND met_at IS NULL"
+    for case_id, number, hold_at in await world.rows("cases", query):
+        if hold_at is None:
+            path = f"/v1/violation-cases/{case_id}/letters/{number}/posting"
+            await world.send(OBSERVER, "POST", path, {"posted_on": str(world.today)})
+        else:  # the member may have lost its access since, so this is no request
+            async with world.stack.services["cases"].database.begin() as tx:
+                await open_papers(tx, await lock_matter(tx, case_id), up_to=number)
 
 
 async def declare_holiday(world: World, step: Step) -> None:

@@ -50,8 +50,8 @@ def notice_of(days, shortest_days=None):
 @pytest.mark.parametrize(
     ("measure", "day", "expected"),
     [
-        ("cancellation", None, "X ends today, before its time to appeal has run out."),
-        ("cancellation", 6, "X ends today, before"),
+        ("cancellation", None, "end on 22 May 2027, or later if it can still appeal then."),
+        ("cancellation", 6, "X ends today, before its time to appeal has run out."),
         ("cancellation", 21, "end on 21 May 2027, before its time to appeal has run out."),
         ("cancellation", 22, "end on 22 May 2027, or later if it can still appeal then."),
         ("cancellation", 5, "5 May 2027 is in the past."),
@@ -81,7 +81,7 @@ def test_a_cancellation_ends_no_membership_that_has_already_ended():
         (REPRIMANDED, "confirmed", "cancellation", "upheld. The sanction is an internal circular."),
         (REPRIMANDED, "annulled", "circular", "X is set aside. No sanction applies."),
         (REPRIMANDED, "replaced", "none", "X is changed. No sanction applies."),
-        (REPRIMANDED, "replaced", "cancellation", "X ends today, before its time to appeal"),
+        (REPRIMANDED, "replaced", "cancellation", "X is set to end on 22 May 2027, or later"),
         (REPRIMANDED, "replaced", "", "No sanction is selected."),
         (REPRIMANDED, "", "circular", "No outcome is selected."),
         (PENDING, "confirmed", "", "X is set to end on 22 May 2027."),

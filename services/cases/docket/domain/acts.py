@@ -77,6 +77,23 @@ class ExtensionRefusal(AboutDeadline):
     """Payload of the entry that refuses the respondent's request to extend a deadline."""
 
 
+Delivery = Literal["opening", "post", "hand"]
+"""How a paper reached the respondent: it opened the case online, or an officer posted the paper or handed it over."""
+
+
+@dataclass(frozen=True, slots=True)
+class Restart(ActionInput):
+    """Payload of the entry that restarts a deadline, because the paper of entry ``paper`` has reached the respondent.
+
+    ``due_on`` is the new due date.
+    """
+
+    deadline: str
+    due_on: date
+    paper: int
+    delivery: Delivery
+
+
 @dataclass(frozen=True, slots=True)
 class DisputeFiling(ActionInput):
     """Payload of a new dispute: the other parties and, in ``follows``, an earlier dispute whose settlement was
@@ -321,8 +338,8 @@ class Confirmation(ActionInput):
 class Decision(ActionInput):
     """Payload of the decision in a violation case, which imposes one of the two measures (Art. 23) or none.
 
-    ``effective_on`` is the date of a membership cancellation that takes effect later. ``findings`` contains only the
-    findings in which the decider departs from the investigator.
+    ``effective_on`` is the date of a membership cancellation. One without a date took effect at once. ``findings``
+    contains only the findings in which the decider departs from the investigator.
     """
 
     measure: Measure | None
@@ -359,9 +376,11 @@ class Reopening(ActionInput):
     """Payload of the entry in which an officer reopens a decided case for reconsideration.
 
     The entry is stored with the same action as a respondent's request; ``reopens`` distinguishes the two.
+    ``precedes_delivery`` is set if the latest ruling had not reached the respondent, which could still appeal.
     """
 
     reopens: bool = True
+    precedes_delivery: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -479,6 +498,7 @@ INPUT_TYPES: Mapping[tuple[Procedure, Action], type[ActionInput]] = {
     (VIOLATION_CASE, Action.CONFIRMATION): Confirmation,
     (VIOLATION_CASE, Action.EXTENSION_REQUEST): ExtensionRequest,
     (VIOLATION_CASE, Action.EXTENSION_REFUSAL): ExtensionRefusal,
+    (VIOLATION_CASE, Action.RESTART): Restart,
     (INSPECTION, Action.OPENING): InspectionQuestion,
 }
 """The payload class for each pair of procedure and action. Unlisted actions have only text and documents."""

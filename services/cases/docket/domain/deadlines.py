@@ -1,6 +1,6 @@
 """Deadline calculations for matters: the effects of docket entries, extension requests and reminders."""
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 from datetime import date, datetime, timedelta
 from typing import Any
@@ -14,6 +14,7 @@ from services.cases.docket.domain.acts import (
     ExtensionRequest,
     InspectionQuestion,
     Reconsideration,
+    Restart,
     Statement,
 )
 from services.cases.docket.domain.error_marks import letters_in_error
@@ -73,7 +74,7 @@ def deadlines_after(
             for key, deadline in running.items()
             if deadline.ends_at > now  # the timer may not have marked it as missed yet
         }
-        return list(_running_deadlines(moved, payload.until, rulebook, zone))
+        return list(_running_deadlines(moved, running, payload.until, rulebook, zone))
 
     counted_from = resumption_date(matter, entered_on)
     met = _met_by(matter, action, payload, running)
@@ -98,10 +99,13 @@ def deadlines_after(
             time_to_add, matter.deadlines[RECONSIDERATION_TERM].due_on
         )
 
+    if isinstance(payload, Restart):
+        running.pop(payload.deadline, None)  # it starts afresh, and awaits no paper
+
     changed = {key: replace(running[key], met_at=now) for key in met}
     changed |= {
         deadline.rule: deadline
-        for deadline in _running_deadlines(due_dates, counted_from, rulebook, zone)
+        for deadline in _running_deadlines(due_dates, running, counted_from, rulebook, zone)
     }
     return list(changed.values())
 
@@ -196,8 +200,10 @@ def _closed_remedies(matter: Matter, payload: ActionInput) -> set[str]:
 def _moved_by(
     matter: Matter, payload: ActionInput, party: str | None, rulebook: Rulebook, today: date
 ) -> dict[str, date]:
-    """Return the new due date, by deadline key, after an extension, an extension request or its refusal."""
+    """Return the new due date, by deadline key, after a restart, an extension, a request for one or its refusal."""
     match payload:
+        case Restart(deadline=key):
+            return {key: payload.due_on}
         case Extension(deadline=key) if party:
             agreed = agreed_due_date(matter, payload, party)
             return {key: agreed} if agreed and agreed > matter.deadlines[key].due_on else {}
@@ -211,10 +217,18 @@ def _moved_by(
 
 
 def _running_deadlines(
-    due_dates: dict[str, date], today: date, rulebook: Rulebook, zone: ZoneInfo
+    due_dates: dict[str, date],
+    running: Mapping[str, Deadline],
+    today: date,
+    rulebook: Rulebook,
+    zone: ZoneInfo,
 ) -> Iterator[Deadline]:
-    """Yield a running ``Deadline`` for each due date, with any first reminder set halfway from ``today``."""
+    """Yield a running ``Deadline`` for each due date, with any first reminder set halfway from ``today``.
+
+    One that is ``running`` already goes on waiting for its paper.
+    """
     for key, due_on in due_dates.items():
+        before = running.get(key)
         halfway = today + timedelta(days=_half_of((due_on - today).days, rulebook))
         remind_at = None
         if is_reminded_of(key):
@@ -226,6 +240,8 @@ def _running_deadlines(
             due_on=due_on,
             ends_at=end_of(due_on, zone),
             remind_at=remind_at,
+            awaited_paper=before.awaited_paper if before else None,
+            hold_at=before.hold_at if before else None,
         )
 
 
@@ -341,7 +357,13 @@ def latest_due_date(matter: Matter, rule: str, rulebook: Rulebook, zone: ZoneInf
     """Return the latest date to which the deadline ``rule`` can be extended. Suspensions do not count toward the
     limit.
     """
-    start = entries_since(matter, rule)[0]
+    first, *later = entries_since(matter, rule)
+    restarts = (
+        entry
+        for entry in later
+        if entry.action is Action.RESTART and entry.payload.deadline == rule
+    )
+    start = next(restarts, first)
     started_on = resumption_date(matter, civil_day(start.entered_at, zone), start.number)
     shifts = (
         shift for entry, shift in suspension_shifts(matter, zone) if entry.number > start.number

@@ -1,10 +1,11 @@
 """Rules for when a membership cancellation takes effect and when it is stayed (Art. 23)."""
 
+from dataclasses import replace
 from datetime import date, timedelta
-from typing import Any
+from typing import Any, TypeVar
 from zoneinfo import ZoneInfo
 
-from services.cases.docket.domain.acts import Effect, Statement
+from services.cases.docket.domain.acts import Decision, Effect, Reconsideration, Restart, Statement
 from services.cases.docket.domain.lifecycle import (
     RECONSIDERATION_TERM,
     Action,
@@ -17,6 +18,8 @@ from services.cases.docket.domain.review import open_reopening
 from shared.kernel.rulebook import Rulebook
 from shared.kernel.time_limits import civil_day
 
+RulingT = TypeVar("RulingT", Decision, Reconsideration)
+
 ONE_DAY = timedelta(days=1)
 
 TIME_TO_RECORD = timedelta(days=7)
@@ -27,10 +30,17 @@ Without a limit, one officer could undo an old expulsion by backdating a letter.
 
 
 def proposed_effective_date(rulebook: Rulebook, today: date) -> date:
-    """Return the suggested effective date of a cancellation decided today: the day after the reconsideration
-    deadline.
-    """
+    """Return the default date of a cancellation decided today: the day after the time to appeal."""
     return rulebook.last_day(RECONSIDERATION_TERM, today) + ONE_DAY
+
+
+def with_default_date(matter: Matter, ruling: RulingT, rulebook: Rulebook, today: date) -> RulingT:
+    """Return a new ruling with the default date, if it imposes a cancellation and names none."""
+    before = matter.standing
+    expels = before.measure != "cancellation" and before.after(ruling).measure == "cancellation"
+    if ruling.effective_on or not expels:
+        return ruling
+    return replace(ruling, effective_on=proposed_effective_date(rulebook, today))
 
 
 def cancellation_date(matter: Matter, rulebook: Rulebook, zone: ZoneInfo) -> date | None:
@@ -44,14 +54,46 @@ def cancellation_date(matter: Matter, rulebook: Rulebook, zone: ZoneInfo) -> dat
     if standing.measure != "cancellation" or effective_on is None:
         return None
 
-    ruled_on = _imposed_on(matter, zone)
-    is_within_appeal_period = effective_on <= rulebook.term(RECONSIDERATION_TERM).last_day(ruled_on)
+    if not _follows_time_to_appeal(matter, rulebook, zone):
+        return effective_on
+    return max(effective_on, matter.deadlines[RECONSIDERATION_TERM].due_on + ONE_DAY)
+
+
+def _follows_time_to_appeal(matter: Matter, rulebook: Rulebook, zone: ZoneInfo) -> bool:
+    """Check whether the case has a cancellation that was set for after the time to appeal, and has ended nothing yet."""
+    standing = matter.standing
+    if standing.measure != "cancellation" or standing.effective_on is None:
+        return False
+
     # A moot cancellation keeps moving, because it counts if the earlier ending is undone.
     effect = effect_in_force(matter)
-    if is_within_appeal_period or (effect and effect.outcome == "ended"):
-        return effective_on
+    if effect and effect.outcome == "ended":
+        return False
 
-    return max(effective_on, matter.deadlines[RECONSIDERATION_TERM].due_on + ONE_DAY)
+    ruled_on = _imposed_on(matter, zone)
+    return standing.effective_on > rulebook.term(RECONSIDERATION_TERM).last_day(ruled_on)
+
+
+def awaits_delivery(matter: Matter, rulebook: Rulebook, zone: ZoneInfo) -> bool:
+    """Check whether the cancellation is on hold, because the ruling has yet to reach the respondent by post."""
+    deadline = matter.deadlines.get(RECONSIDERATION_TERM)
+    is_on_hold = deadline is not None and deadline.is_on_hold
+    return is_on_hold and _follows_time_to_appeal(matter, rulebook, zone)
+
+
+def ended_before_delivery(
+    matter: Matter, ended_on: date, rulebook: Rulebook, zone: ZoneInfo
+) -> bool:
+    """Check whether the register ended the membership before it heard of a hold. It then reverses the termination."""
+    had_time_to_appeal = any(
+        restart.payload.deadline == RECONSIDERATION_TERM
+        and restart.number > matter.standing.imposed_in
+        and ended_on <= restart.payload.due_on
+        for restart in matter.all(Restart)
+    )
+    if had_time_to_appeal:
+        return _follows_time_to_appeal(matter, rulebook, zone)
+    return awaits_delivery(matter, rulebook, zone)
 
 
 def _imposed_on(matter: Matter, zone: ZoneInfo) -> date:
@@ -78,7 +120,7 @@ def expulsion_day(matter: Matter, rulebook: Rulebook, zone: ZoneInfo) -> date | 
 
     if effect := effect_in_force(matter):
         return effect.effective_on if effect.outcome == "ended" else None
-    if is_stayed(matter):
+    if is_stayed(matter) or awaits_delivery(matter, rulebook, zone):
         return None
     return cancellation_date(matter, rulebook, zone) or _imposed_on(matter, zone)
 
@@ -131,6 +173,8 @@ def appeal_stays(
     ends_on = cancellation_date(matter, rulebook, zone)
     if ends_on is None:  # it took effect at once
         return False
+    if awaits_delivery(matter, rulebook, zone):
+        return True
 
     effect = effect_in_force(matter)
     if effect and effect.effective_on:

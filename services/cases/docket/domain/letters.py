@@ -96,4 +96,5 @@ def came_in_time(
 
 
 def _is_within(matter: Matter, rule: str, day: date) -> bool:
-    return rule in matter.deadlines and day <= matter.deadlines[rule].due_on
+    deadline = matter.deadlines.get(rule)
+    return deadline is not None and (day <= deadline.due_on or deadline.awaits_paper)

@@ -79,6 +79,7 @@ class Action(StrEnum):
     CLOSURE = "closure"
     REMINDER = "reminder"
     MISSED = "missed"
+    RESTART = "restart"
 
 
 class DisputeStatus(StrEnum):

@@ -52,7 +52,12 @@ def is_paper(
     An entry that the respondent may read is a paper if it starts or moves its deadline, ends its case or marks its
     letter. The respondent reads nothing before the allegations are served, so such a case has no papers.
     """
-    if Capacity.RESPONDENT not in readers or _is_made_online(entry):
+    # A restart is no paper, or the respondent would have to be reached once more.
+    if (
+        Capacity.RESPONDENT not in readers
+        or _is_made_online(entry)
+        or entry.action is Action.RESTART
+    ):
         return False
 
     sets_deadline = _respondents_deadline(changed) is not None

@@ -176,7 +176,7 @@ def extension_is_valid(matter: Matter, act: RequestedAction[Extension | Extensio
         return
 
     deadline = matter.deadlines.get(rule)
-    if deadline is None or not deadline.is_running or deadline.ends_at <= act.now:
+    if deadline is None or not deadline.is_running or deadline.has_ended(act.now):
         raise errors.DeadlineNotRunning
 
     # A pending request has already moved the deadline provisionally.
@@ -211,7 +211,7 @@ def in_time(rule: str) -> Precondition:
 
     def precondition(matter: Matter, act: RequestedAction[ActionInput]) -> None:
         deadline = matter.deadlines[rule]
-        if deadline.ends_at <= act.now:
+        if deadline.has_ended(act.now):
             raise errors.TermOver(due_on=deadline.due_on.isoformat())
 
     return precondition
@@ -232,14 +232,17 @@ def heard_on(*rules: str) -> Precondition:
     def precondition(matter: Matter, act: RequestedAction[ActionInput]) -> None:
         allegations_are_served(matter, act)
 
-        deadlines = filter(None, map(matter.deadlines.get, rules))
-        open_due_dates = [
-            deadline.due_on
-            for deadline in deadlines
-            if deadline.is_running and deadline.ends_at > act.now
+        open_deadlines = [
+            deadline
+            for deadline in filter(None, map(matter.deadlines.get, rules))
+            if deadline.is_running and not deadline.has_ended(act.now)
         ]
-        if open_due_dates:
-            raise errors.NotHeardYet(due_on=max(open_due_dates).isoformat())
+        for deadline in open_deadlines:
+            if deadline.is_on_hold or deadline.ends_at <= act.now:
+                raise errors.PaperNotDelivered(entry=deadline.awaited_paper)
+        if open_deadlines:
+            due_on = max(deadline.due_on for deadline in open_deadlines)
+            raise errors.NotHeardYet(due_on=due_on.isoformat())
 
     return precondition
 

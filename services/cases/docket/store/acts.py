@@ -14,6 +14,7 @@ from services.cases.docket.domain.acts import (
     Offer,
     Reconsideration,
     RecordedAnswer,
+    Reopening,
     Statement,
 )
 from services.cases.docket.domain.lifecycle import Action
@@ -38,6 +39,7 @@ _OMIT_IF_EMPTY: Mapping[type[ActionInput], tuple[str, ...]] = {
     Decision: ("findings",),
     Reconsideration: ("findings", "measure", "effective_on"),
     Offer: ("commitments",),
+    Reopening: ("precedes_delivery",),
     Statement: ("received_on", "stay"),
 }
 """Payload fields that are omitted from the JSON when empty.

@@ -9,6 +9,7 @@ from datetime import date
 from services.cases.docket.domain.acts import Statement
 from services.cases.docket.domain.expulsion import (
     appeal_stays,
+    awaits_delivery,
     cancellation_date,
     effect_in_force,
     is_stayed,
@@ -71,7 +72,11 @@ async def _is_expelled_twice(tx: Transaction, case: Matter) -> bool:
         if effect is None or effect.ended_by != Ending.CANCELLED or is_stayed(other):
             continue
 
-        due_on = cancellation_date(other, await rulebook_of(tx, other), tx.zone)
+        rulebook = await rulebook_of(tx, other)
+        if awaits_delivery(other, rulebook, tx.zone):
+            continue
+
+        due_on = cancellation_date(other, rulebook, tx.zone)
         if due_on is None or due_on <= tx.today:
             return True
     return False

@@ -5,13 +5,14 @@ function returns the updated matter.
 """
 
 import secrets
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import timedelta
 from typing import Any, Generic, TypeVar
 
-from services.cases.docket.domain.acts import NOTHING, ActionInput
+from services.cases.docket.domain.acts import NOTHING, ActionInput, Delivery
 from services.cases.docket.domain.deadlines import deadlines_after
+from services.cases.docket.domain.delivery import awaiting, deadlines_awaiting, restart_of
 from services.cases.docket.domain.docket import DocketSeal, content_digest, head_after
 from services.cases.docket.domain.letters import MemberLetter
 from services.cases.docket.domain.lifecycle import (
@@ -31,11 +32,16 @@ from services.cases.docket.store import matters
 from services.cases.docket.store.acts import as_json, dates_as_details
 from services.cases.docket.store.documents import Exhibit, add_exhibits
 from services.cases.docket.store.merged_cases import merged_cases_with_statements
+from services.cases.docket.store.postings import mark_opened
 from services.cases.docket.store.visibility import CallerTraits, holders, is_from_outside
 from services.cases.docket.store.watched_days import watch_lines
 from services.cases.docket.usecases.documents import check_exhibits
 from services.cases.docket.usecases.expulsions import sync_cancellation
-from services.cases.docket.usecases.postings import track_posting
+from services.cases.docket.usecases.postings import (
+    post_unopened_papers,
+    replace_deadline,
+    track_paper,
+)
 from services.cases.docket.usecases.publishing import publish_entry
 from services.cases.docket.usecases.secrecy import check_files_passed_on, check_secrecy
 from shared.db.transaction import Reader, Transaction
@@ -150,6 +156,7 @@ async def enter(
     """
     matter = await matters.lock_matter(tx, matter_id, actor)
     expected.check(matter.version)
+    matter = await open_if_respondent(tx, matter, actor)
     return await act(tx, matter, action, actor, content)
 
 
@@ -182,6 +189,50 @@ async def add_system_entry(
     """Add a system-generated docket entry without an author, triggered by another entry, a deadline or an event."""
     status = matter.procedure.after(matter.status, action)
     return await record_action(tx, replace(matter, status=status), action, None, content)
+
+
+async def open_if_respondent(tx: Transaction, matter: Matter, actor: Actor) -> Matter:
+    """Count a case's papers as opened if its respondent is about to make an entry. Call this before any check."""
+    if actor.member_id not in matter.holders_of(Capacity.RESPONDENT):
+        return matter
+    return await open_papers(tx, matter, up_to=matter.version)
+
+
+async def open_papers(tx: Transaction, case: Matter, *, up_to: int) -> Matter:
+    """Record that the respondent has opened the papers up to the docket entry ``up_to``."""
+    await mark_opened(tx, case.id, up_to)
+    return await deliver_papers(tx, case, range(up_to + 1), "opening")
+
+
+async def deliver_papers(
+    tx: Transaction,
+    case: Matter,
+    papers: Collection[int],
+    delivery: Delivery,
+    officer: Actor | None = None,
+) -> Matter:
+    """Let the deadlines that await these papers run, and restart those that are on hold.
+
+    ``officer`` has recorded the posting. The docket does not say who opened a paper.
+    """
+    if not deadlines_awaiting(case, papers):
+        return case
+
+    rulebook = await rulebook_of(tx, case)
+    case = await post_unopened_papers(tx, case, rulebook)  # the timer may be late
+
+    for deadline in deadlines_awaiting(case, papers):
+        if deadline.is_on_hold:
+            restart = restart_of(case, deadline, delivery, rulebook, tx.today)
+            access = EntryAccess(
+                by=frozenset({Capacity.ORGAN}), visible_to=case.readers_of(Action.RESTART, restart)
+            )
+            content = EntryContent(payload=restart)
+            case = await record_action(tx, case, Action.RESTART, officer, content, instead=access)
+        else:
+            delivered = replace(deadline, awaited_paper=None, hold_at=None)
+            case = await replace_deadline(tx, case, delivered)
+    return case
 
 
 async def lock_referenced_matter(tx: Transaction, matter_id: str, actor: Actor) -> Matter:
@@ -221,9 +272,11 @@ async def record_action(
 
     entry = _next_entry(tx, matter, action, author, content.payload)
     deadlines = _deadlines_after(tx, matter, entry, rulebook)
+    issues_paper = is_paper(entry, readers, deadlines)
+    if issues_paper:
+        deadlines = awaiting(entry, deadlines, tx.zone)
     updated = _with_entry(matter, entry, readers=readers, deadlines=deadlines)
 
-    issues_paper = is_paper(entry, readers, deadlines)
     if issues_paper or action is Action.TIP:  # a complaint by post is acknowledged by letter
         dates = dates_as_details(issued_dates(updated, deadlines, rulebook, tx.zone))
         content = replace(content, more={**content.more, **dates})
@@ -242,7 +295,7 @@ async def record_action(
 
     # Note a paper that must go by post, and stay, resume or reschedule a pending expulsion.
     if issues_paper:
-        await track_posting(tx, updated)
+        updated = await track_paper(tx, updated)
     await sync_cancellation(tx, matter, updated, rulebook, action)
     # Hide a finished dispute from the mediators who were never assigned to it.
     if updated.procedure is DISPUTE and DISPUTE.is_final(updated.status):

@@ -14,7 +14,7 @@ from services.cases.docket.domain.suspension import (
 from services.cases.docket.errors import TooMuchTime
 from services.cases.docket.store.matters import lock_matter
 from services.cases.docket.usecases.alerts import report_delay
-from services.cases.docket.usecases.docket import EntryContent, act, rulebook_of
+from services.cases.docket.usecases.docket import EntryContent, act, open_if_respondent, rulebook_of
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor
 
@@ -27,7 +27,7 @@ async def ask_for_more_time(
     The entry stores the number of days that were left, in case the association refuses the request. Raises
     ``TooMuchTime``.
     """
-    matter = await lock_matter(tx, case_id, actor)
+    matter = await open_if_respondent(tx, await lock_matter(tx, case_id, actor), actor)
     deadline = matter.deadlines.get(content.payload.deadline)
     days_left = (deadline.due_on - resumption_date(matter, tx.today)).days if deadline else 0
     content = replace(content, payload=replace(content.payload, days_left=days_left))

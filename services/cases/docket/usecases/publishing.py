@@ -92,6 +92,8 @@ def _step_name(
         return "association-late"  # with "missed", a unit would think that it is late itself
     if entry.action is Action.EXTENSION and entry.payload.deadline == SUSPENSION_KEY:
         return "suspension" if entry.payload.until > today else "resumption"
+    if entry.action is Action.RESTART:
+        return "extension"
     if is_about_commitment:
         return "commitment"
     if is_letter:

@@ -30,6 +30,7 @@ from services.cases.docket.store.watched_days import (
 from services.cases.docket.usecases.docket import (
     EntryContent,
     capacities_of,
+    open_if_respondent,
     record_action,
     rulebook_of,
 )
@@ -93,6 +94,7 @@ async def review_day(
     if may_close:
         await save_watched_days(tx, replace(day, closed_at=tx.now if is_done else None))
 
+    matter = await open_if_respondent(tx, matter, actor)
     readers = day.visible_to - {Capacity.AUTHORITY}
     content = replace(content, more={"watched_day": line, "words": day.words, "is_done": is_done})
     return await record_action(

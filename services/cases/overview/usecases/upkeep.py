@@ -10,6 +10,7 @@ from services.cases.docket.domain.deadlines import (
     postpone_deadline,
     with_next_reminder,
 )
+from services.cases.docket.domain.delivery import unopened_too_long
 from services.cases.docket.domain.lifecycle import DEADLINES, Action, Capacity
 from services.cases.docket.domain.matter import Deadline, Matter
 from services.cases.docket.domain.procedures import INSPECTION
@@ -24,6 +25,7 @@ from services.cases.docket.usecases.docket import (
     rulebook_of,
 )
 from services.cases.docket.usecases.expulsions import sync_cancellation
+from services.cases.docket.usecases.postings import post_unopened_papers
 from services.cases.docket.usecases.publishing import notify_units
 from services.cases.docket.usecases.watched_days import move_days
 from services.cases.inspections.usecases import remind_unanswered
@@ -43,10 +45,14 @@ from shared.stores.rulebook.rulebooks import save_days_off
 
 
 async def apply_deadlines(tx: Transaction, matter_id: str) -> bool:
-    """Process a matter's expired deadlines and due reminders. Return True if there were any."""
+    """Process a matter's unopened papers, expired deadlines and due reminders. Return True if there were any."""
     matter = await lock_matter(tx, matter_id)
+    unopened = unopened_too_long(matter, tx.now)
+    if unopened:
+        matter = await post_unopened_papers(tx, matter, await rulebook_of(tx, matter))
+
     running = [deadline for deadline in matter.deadlines.values() if deadline.is_running]
-    expired = [deadline for deadline in running if deadline.ends_at <= tx.now]
+    expired = [deadline for deadline in running if deadline.has_ended(tx.now)]
     to_remind = [
         deadline
         for deadline in running
@@ -57,8 +63,9 @@ async def apply_deadlines(tx: Transaction, matter_id: str) -> bool:
         matter = await _expire_deadline(tx, matter, deadline)
     for deadline in to_remind:
         await save_deadline(tx, matter_id, with_next_reminder(deadline, tx.now, tx.zone))
-        matter = await _record_deadline_entry(tx, matter, Action.REMINDER, deadline)
-    return bool(expired or to_remind)
+        if not deadline.is_on_hold:  # its due date does not apply
+            matter = await _record_deadline_entry(tx, matter, Action.REMINDER, deadline)
+    return bool(unopened or expired or to_remind)
 
 
 async def start_missing_tip_deadlines(tx: Transaction) -> int:

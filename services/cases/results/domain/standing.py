@@ -9,6 +9,7 @@ from zoneinfo import ZoneInfo
 from services.cases.docket.domain.acts import Effect, Reconsideration, Statement
 from services.cases.docket.domain.error_marks import letters_in_error
 from services.cases.docket.domain.expulsion import (
+    awaits_delivery,
     effect_in_force,
     expulsion_day,
     is_stayed,
@@ -112,5 +113,8 @@ def _state_of_cancellation(
     # An appeal from a release up to 0.5.0 does not say that it came too late, but the ending is still in force.
     elif is_stayed(case) and effect is None:
         yield Development(DevelopmentKind.ON_HOLD, civil_day(last_appeal(case).entered_at, zone))
+    elif awaits_delivery(case, rulebook, zone):
+        imposed_at = case.entries[case.standing.imposed_in - 1].entered_at
+        yield Development(DevelopmentKind.ON_HOLD, civil_day(imposed_at, zone))
     elif ends_on and ends_on > today:
         yield Development(DevelopmentKind.TAKES_EFFECT, ends_on)

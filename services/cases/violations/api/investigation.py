@@ -27,6 +27,7 @@ from services.cases.docket.errors import (
     NotHeardYet,
     NotServed,
     OutsidersOnlyJudge,
+    PaperNotDelivered,
     ReceiptOutOfRange,
     SourceUnknown,
     TermOver,
@@ -242,6 +243,7 @@ async def add_note(id: CaseId, body: Statement, ctx: CurrentContext) -> MatterOu
     NotHeardYet,
     NotServed,
     OutsideMembership,
+    PaperNotDelivered,
     ProvisionRepealed,
     UnknownProvision,
     etag=True,
@@ -279,6 +281,7 @@ async def return_case(id: CaseId, body: Statement, ctx: CurrentContext) -> Matte
     NotHeardOnThis,
     NotHeardYet,
     NotServed,
+    PaperNotDelivered,
     TookPart,
     etag=True,
 )

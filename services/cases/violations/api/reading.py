@@ -43,7 +43,7 @@ async def read_standing(
     respondent.
     """
     dated = await decision.read_standing(ctx.db, id, ctx.actor, entry)
-    return StandingOut.of(dated.standing, dated.due_on, dated.ended_on)
+    return StandingOut.of(dated)
 
 
 add_read_routes(router, VIOLATION_CASE)

@@ -10,7 +10,12 @@ from services.cases.docket.domain.acts import (
 )
 from services.cases.docket.domain.current_decision import CaseStanding
 from services.cases.docket.domain.deadlines import replay_deadlines
-from services.cases.docket.domain.expulsion import cancellation_date, membership_ended_on
+from services.cases.docket.domain.expulsion import (
+    awaits_delivery,
+    cancellation_date,
+    membership_ended_on,
+    with_default_date,
+)
 from services.cases.docket.domain.lifecycle import (
     ORGAN_DEADLINES,
     Action,
@@ -28,12 +33,13 @@ from services.cases.docket.store.matters import (
 from services.cases.docket.store.visibility import is_from_outside
 from services.cases.docket.usecases.docket import (
     EntryContent,
+    act,
     add_system_entry,
     capacities_of,
     enter,
     rulebook_of,
 )
-from services.cases.docket.usecases.expulsions import publish_cancellation
+from services.cases.docket.usecases.expulsions import publish_cancellation, publish_stay
 from services.cases.violations.usecases.officers import check_not_accuser
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor
@@ -79,12 +85,14 @@ class DatedStanding:
     """The findings and the sanction in force in a case, with the dates that go with them.
 
     ``due_on`` is the deadline that one docket entry set for the respondent. ``ended_on`` is the day on which the
-    cancellation ended the membership.
+    cancellation ended the membership. ``awaits_delivery`` means that it is on hold until the ruling has reached the
+    respondent.
     """
 
     standing: CaseStanding
     due_on: date | None
     ended_on: date | None
+    awaits_delivery: bool
 
 
 async def read_standing(
@@ -114,7 +122,12 @@ async def read_standing(
         due_on = max(respondent_due_dates, default=None)
 
     effective_on = cancellation_date(matter, rulebook, db.zone)
-    return DatedStanding(replace(matter.standing, effective_on=effective_on), due_on, ended_on)
+    return DatedStanding(
+        standing=replace(matter.standing, effective_on=effective_on),
+        due_on=due_on,
+        ended_on=ended_on,
+        awaits_delivery=awaits_delivery(matter, rulebook, db.zone),
+    )
 
 
 async def decide(
@@ -125,14 +138,11 @@ async def decide(
     expected: ExpectedVersions,
 ) -> Matter:
     """Record the decision in a violation case, and notify the membership service if it cancels a membership."""
-    matter = await enter(
-        tx,
-        matter_id=case_id,
-        action=Action.DECISION,
-        actor=actor,
-        content=content,
-        expected=expected,
-    )
+    matter = await lock_matter(tx, case_id, actor)
+    expected.check(matter.version)
+
+    decision = with_default_date(matter, content.payload, await rulebook_of(tx, matter), tx.today)
+    matter = await act(tx, matter, Action.DECISION, actor, replace(content, payload=decision))
     # A case that was merged under a release up to 0.5.0 can still have such a decider.
     await check_not_accuser(tx, matter, actor)
     await publish_cancellation_if_imposed(tx, matter)
@@ -146,5 +156,8 @@ async def publish_cancellation_if_imposed(tx: Transaction, matter: Matter) -> No
     """
     standing = matter.standing
     if standing.measure == "cancellation" and standing.imposed_in == matter.version:
-        day = cancellation_date(matter, await rulebook_of(tx, matter), tx.zone)
-        await publish_cancellation(tx, matter, day)
+        rulebook = await rulebook_of(tx, matter)
+        await publish_cancellation(tx, matter, cancellation_date(matter, rulebook, tx.zone))
+        # The register can stay or annul only a cancellation that it knows.
+        if awaits_delivery(matter, rulebook, tx.zone):
+            await publish_stay(tx, matter)

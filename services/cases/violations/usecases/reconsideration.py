@@ -5,10 +5,12 @@ from dataclasses import replace
 from services.cases.docket.domain.acts import (
     ActionInput,
     Reconsideration,
+    Reopening,
     Statement,
 )
-from services.cases.docket.domain.expulsion import membership_ended_on
+from services.cases.docket.domain.expulsion import membership_ended_on, with_default_date
 from services.cases.docket.domain.lifecycle import (
+    RECONSIDERATION_TERM,
     Action,
     Capacity,
 )
@@ -25,6 +27,7 @@ from services.cases.docket.usecases.docket import (
     EntryContent,
     act,
     leave,
+    open_if_respondent,
     rulebook_of,
 )
 from services.cases.docket.usecases.expulsions import publish_annulment
@@ -43,9 +46,11 @@ async def begin_review(
 
     A reviewer who has already ruled on the case is unassigned, so that another one can take over.
     """
-    matter = await lock_matter(tx, case_id, actor)
+    matter = await open_if_respondent(tx, await lock_matter(tx, case_id, actor), actor)
     if isinstance(content.payload, Statement):
         content = replace(content, payload=await with_stay(tx, matter, content.payload))
+    elif time_to_appeal := matter.deadlines.get(RECONSIDERATION_TERM):
+        content = replace(content, payload=Reopening(precedes_delivery=time_to_appeal.awaits_paper))
 
     matter = await act(tx, matter, action, actor, content)
     matter = await unassign_earlier_reviewer(tx, matter)
@@ -77,8 +82,11 @@ async def reconsider(
     before = await lock_matter(tx, case_id, actor)
     expected.check(before.version)
 
-    ruling = content.payload
-    ended_on = membership_ended_on(before, await rulebook_of(tx, before), tx.today, tx.zone)
+    rulebook = await rulebook_of(tx, before)
+    ruling = with_default_date(before, content.payload, rulebook, tx.today)
+    content = replace(content, payload=ruling)
+
+    ended_on = membership_ended_on(before, rulebook, tx.today, tx.zone)
     if ruling.cancellation and ended_on is None:
         content = replace(content, more={"lifted_before_effect": True})
 
@@ -92,7 +100,7 @@ async def reconsider(
             )
         # The new period has no mandates, so the member loses the access that the roster still shows.
         if matter.accused in matter.holders_of(Capacity.RESPONDENT):
-            await require_posting(tx, matter, matter.accused)
+            matter = await require_posting(tx, matter, matter.accused, matter.version)
 
     await publish_cancellation_if_imposed(tx, matter)
     await publish_annulment(tx, before, ruling)

@@ -63,6 +63,8 @@ class Deadline(Model):
     due_on: date
     status: str
     rulebook_version: int | None = None
+    awaited_paper: int | None = None
+    is_on_hold: bool = False
 
 
 class Commitment(Model):

@@ -17,6 +17,15 @@ class Posting(Model):
     marked_after: int | None
     is_obsolete: bool
     kind: str = ""
+    by_hand: bool = False
+    was_issued_online: bool = False
+
+
+class PaperOpening(Model):
+    """A paper that starts the member's deadline, with the day on which the member opened it online."""
+
+    number: int
+    opened_on: date | None
 
 
 class Postings(Model):
@@ -25,6 +34,11 @@ class Postings(Model):
     as_of: date
     needs_posting: bool
     papers: list[Posting]
+    openings: list[PaperOpening] = []
+
+    @property
+    def opening_days(self) -> dict[int, date | None]:
+        return {opening.number: opening.opened_on for opening in self.openings}
 
 
 class UnpostedPaper(Named):
@@ -58,9 +72,12 @@ class PostingsApi(Endpoints):
     async def unposted(self, limit: int) -> Listing[UnpostedPaper]:
         return await self._get(Listing[UnpostedPaper], CASES, "unposted", limit=limit)
 
-    async def mark_posted(self, id: str, number: int, posted_on: date) -> None:
-        body = {"posted_on": posted_on}
+    async def mark_posted(self, id: str, number: int, posted_on: date, *, by_hand: bool) -> None:
+        body = {"posted_on": posted_on, "by_hand": by_hand}
         await self._request("POST", CASES, id, "letters", number, "posting", body=body)
+
+    async def mark_opened(self, id: str, version: int) -> None:
+        await self._request("POST", CASES, id, "viewing", body={"version": version})
 
     async def address(self, member_id: str) -> PostalAddress:
         return await self._get(PostalAddress, "members", member_id, "postal-address")

@@ -89,7 +89,7 @@ class OutcomeInForce(Model):
     """The findings and the sanction that are in force after all rulings so far, or after one docket entry.
 
     ``due_on`` is the deadline that this entry set for the member. ``ended_on`` is the day on which the cancellation
-    ended the membership, if it has.
+    ended the membership, if it has. ``awaits_delivery`` means that it is on hold until the ruling reaches the member.
     """
 
     findings: list[CaseFinding]
@@ -97,6 +97,7 @@ class OutcomeInForce(Model):
     effective_on: date | None
     due_on: date | None
     ended_on: date | None = None
+    awaits_delivery: bool = False
 
 
 class Redaction(Model):
@@ -139,6 +140,8 @@ class CaseEntryDetails(IncomingLetterDetails):
     removed_decider: Subject | None = None
     as_issued: IssuedDates | None = None
     names_cleared_member: bool | None = None
+    paper: int | None = None
+    delivery: str | None = None
 
 
 CaseEntry = MatterEntry[CaseEntryDetails]

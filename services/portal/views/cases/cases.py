@@ -9,12 +9,14 @@ from fastapi import APIRouter, Depends, Response
 from pydantic import BeforeValidator
 
 from services.portal.client.cases.violation_cases import Case, CaseFilter
+from services.portal.client.endpoints import OptionalCalls
 from services.portal.client.models import Subject
 from services.portal.documents.postal_service import TITLES
 from services.portal.views.cases import labels
 from services.portal.views.cases.actions import ACTIONS, APPROVAL, letter_wording
 from services.portal.views.cases.case_file import CaseFile
 from services.portal.views.cases.loading import (
+    LoadedCase,
     can_absorb,
     later_entries_of_complaints,
     load_case,
@@ -22,7 +24,8 @@ from services.portal.views.cases.loading import (
 )
 from services.portal.views.cases.opening import OPENING
 from services.portal.views.documents.addresses import read_address
-from services.portal.web.page import CurrentPage
+from services.portal.web.navigation import is_opened_by_person
+from services.portal.web.page import CurrentPage, Page
 from services.portal.web.params import OptionalBool
 
 router = APIRouter(prefix="/violation-cases")
@@ -80,7 +83,7 @@ async def case_list(
 @router.get("/{id}")
 async def case_page(page: CurrentPage, id: str) -> Response:
     """Show a case with its history, its next step and the visitor's other actions."""
-    file = await load_case(page, id)
+    file = await _open_papers(page, await load_case(page, id))
     others, complaints, officers, proof = await asyncio.gather(
         other_cases(page, file.case),
         later_entries_of_complaints(page, file.case),
@@ -108,6 +111,21 @@ async def case_page(page: CurrentPage, id: str) -> Response:
         letter_titles=TITLES,
         address=await read_address(page, unsent[-1].posting) if unsent else None,
     )
+
+
+async def _open_papers(page: Page, file: LoadedCase) -> LoadedCase:
+    """Record that the member has opened the papers on this page, and return the case with its deadlines after that."""
+    respondent = file.holder_of("respondent")
+    is_respondent = (
+        page.has_role("member") and respondent and respondent.member_id == page.visitor.member
+    )
+    has_unopened = None in file.opening_days.values()
+    if not (is_respondent and has_unopened and is_opened_by_person(page.request)):
+        return file
+
+    await OptionalCalls()(page.api.postings.mark_opened(file.case.id, file.case.version))
+    is_restarted = any(deadline.is_on_hold for deadline in file.case.deadlines)
+    return await load_case(page, file.case.id) if is_restarted else file
 
 
 def other_actions(file: CaseFile, others: list[Case]) -> tuple[list[str], list[str]]:

@@ -2,7 +2,7 @@
 
 import asyncio
 from dataclasses import dataclass
-from datetime import date
+from datetime import date, timedelta
 from typing import Annotated
 
 from fastapi import APIRouter, Query, Response
@@ -45,6 +45,7 @@ class RulingContext:
 
     ``appeal_until`` is the last day of an appeal period that starts today, without holidays. ``measure`` is the
     sanction in force. ``pending_on`` is the date of a cancellation in force that has yet to end the membership.
+    ``default_on`` is the date that the API gives a new cancellation without one.
     """
 
     name: str
@@ -56,6 +57,7 @@ class RulingContext:
     pending_on: date | None = None
     has_ended_membership: bool = False
     is_reopened: bool = False
+    default_on: date | None = None
 
 
 @router.get("/{id}/decision/effect")
@@ -171,7 +173,7 @@ def describe_publication(name: str, *, has_breach: bool, may_need_approval: bool
 
 def _describe_expulsion(effective_on: date | None, case: RulingContext) -> list[str]:
     """Describe a new cancellation of membership. A date after the appeal period moves with that period."""
-    day = effective_on or case.today
+    day = effective_on or case.default_on or case.appeal_until + timedelta(days=1)
     if day < case.today:
         return [past_date_warning(day, case.formats)]
     if not case.is_member:
@@ -252,7 +254,8 @@ async def _load_context(page: Page, id: str) -> RulingContext:
     member_id = file.case.respondent.member_id if file.case.respondent else None
     member = await page.api.members.get(member_id or "")
 
-    effective_on = file.standing.effective_on if file.standing else None
+    standing = file.standing
+    effective_on = standing.effective_on if standing and not standing.awaits_delivery else None
     return RulingContext(
         name=localized(member.name),
         is_member=member.status == "member",
@@ -263,6 +266,7 @@ async def _load_context(page: Page, id: str) -> RulingContext:
         pending_on=None if file.has_ended_membership else effective_on,
         has_ended_membership=file.has_ended_membership,
         is_reopened=file.is_reopened,
+        default_on=file.case.proposed_effective_on,
     )
 
 

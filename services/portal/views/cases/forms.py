@@ -150,24 +150,20 @@ def findings_field() -> RowsField[FindingRow]:
     return RowsField(FindingRow, _l("Allegation"), max_rows=200, min_entries=0)
 
 
-def _despite_unsent_field() -> CheckboxField:
-    return CheckboxField(
-        _l("Continue although a letter to the member has not been posted"), required=True
-    )
-
-
 class FindingsForm(EntryForm):
     findings = findings_field()
     intended = RadioField(_l("Proposed sanction"), choices=SANCTIONS)
     text = TextAreaField(_l("Summary of the investigation"))
     documents = files_field()
-    despite_unsent = _despite_unsent_field()
 
 
 def _effective_on_field() -> DateField:
     return DateField(
         _l("Date on which the membership ends"),
-        _l("The day after the appeal period is best. Leave blank to end it at once."),
+        _l(
+            "Leave blank for the day after the appeal period. To end it at once, before the member can appeal, enter "
+            "today’s date."
+        ),
         required=False,
         when=("measure", "cancellation"),
     )
@@ -184,7 +180,6 @@ class DecisionForm(EntryForm):
     documents = files_field()
     document_number = case_number_field()
     findings = findings_field()
-    despite_unsent = _despite_unsent_field()
 
 
 class AppealDecisionForm(EntryForm):
@@ -228,7 +223,6 @@ class AppealDecisionForm(EntryForm):
     documents = files_field()
     document_number = case_number_field()
     findings = findings_field()
-    despite_unsent = _despite_unsent_field()
 
 
 class ResultTextForm(DisclosureForm):
@@ -293,7 +287,6 @@ class PublicationForm(ResultTextForm):
         required=False,
     )
     document_number = result_number_field()
-    despite_unsent = _despite_unsent_field()
 
     @property
     def omissions(self) -> list[NewRedaction]:

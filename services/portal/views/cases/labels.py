@@ -91,6 +91,7 @@ EVENTS = {
     "reminder": _l("Reminder sent"),
     "reopening": _l("Case reopened"),
     "response": _l("Member responded"),
+    "restart": _l("Deadline started again"),
     "resumption": _l("Case resumed"),
     "returning": _l("Returned to the investigator"),
     "service": _l("Allegations served"),

@@ -2,6 +2,7 @@
 
 import asyncio
 from dataclasses import dataclass, field
+from datetime import date
 from functools import partial
 from typing import Any
 
@@ -37,7 +38,8 @@ _EXCHANGE = ("question", "response", "objection", "withdrawal")
 class LoadedCase(CaseFile):
     """A case file with its current findings, the statements of merged cases, and its papers that go by post.
 
-    ``standing`` is None before there are findings, and for visitors who cannot read them.
+    ``standing`` is None before there are findings, and for visitors who cannot read them. ``opening_days`` has the
+    papers that start the member's deadline, by entry number, with None for one that it has not opened online.
     """
 
     standing: OutcomeInForce | None = None
@@ -45,6 +47,7 @@ class LoadedCase(CaseFile):
     merged_statements: tuple[MergedStatement, ...] = ()
     needs_posting: bool = False
     postal_papers: dict[int, PostalPaper] = field(default_factory=dict)
+    opening_days: dict[int, date | None] = field(default_factory=dict)
 
     @property
     def unsent_papers(self) -> list[PostalPaper]:
@@ -98,16 +101,17 @@ async def load_case(page: Page, id: str) -> LoadedCase:
         charges=charges,
         merged_statements=tuple(with_marked_statements(merged)),
         needs_posting=bool(postings and postings.needs_posting),
-        postal_papers=_postal_papers(page, file, postings) if postings else {},
+        postal_papers=_postal_papers(file, postings) if postings else {},
+        opening_days=postings.opening_days if postings else {},
     )
 
 
-def _postal_papers(page: Page, file: CaseFile, postings: Postings) -> dict[int, PostalPaper]:
+def _postal_papers(file: CaseFile, postings: Postings) -> dict[int, PostalPaper]:
     """Return the papers that go by post, by the number of their docket entry."""
     by_number = {posting.number: posting for posting in postings.papers}
     return {
         entry.number: PostalPaper(
-            file=file, entry=entry, posting=posting, today=postings.as_of, formats=page.formats
+            entry, posting, postings.as_of, postings.opening_days.get(entry.number)
         )
         for entry in file.docket
         if (posting := by_number.get(entry.number))

@@ -15,23 +15,23 @@ POSTAL_ACTIONS = {
         _l("Issue the notice of investigation"),
         _l(
             "You get a letter to print and post, together with its attachments. The member’s time to respond begins "
-            "today. This cannot be undone."
+            "when you mark it as posted. This cannot be undone."
         ),
         _ISSUED,
     ),
     "findings": ActionTexts(
         ACTIONS["findings"].label,
         _l(
-            "You get a letter to print and post. The member’s time to comment begins today. Then a different officer "
-            "decides. You can revise the findings until the decision."
+            "You get a letter to print and post. The member’s time to comment begins when you mark it as posted. Then "
+            "a different officer decides. You can revise the findings until the decision."
         ),
         _ISSUED,
     ),
     "decision": replace(
         ACTIONS["decision"],
         explanation=_l(
-            "You get a letter to print and post. The member’s time to appeal begins today. Afterwards, the decision "
-            "can be changed only on appeal or by reopening the case."
+            "You get a letter to print and post. The member’s time to appeal begins when you mark it as posted. "
+            "Afterwards, the decision can be changed only on appeal or by reopening the case."
         ),
         done=_ISSUED,
     ),
@@ -84,9 +84,9 @@ POSTAL_ACTIONS = {
     "reopening": replace(
         ACTIONS["reopening"],
         explanation=_l(
-            "You get a letter with your reasons to print and post. The member’s time to respond begins today. The "
-            "decision and the published result stand until an officer who has had no part in the case reviews them, "
-            "and a cancellation of membership is not put on hold. This cannot be undone."
+            "You get a letter with your reasons to print and post. The member’s time to respond begins when you mark it "
+            "as posted. The decision and the published result stand until an officer who has had no part in the case "
+            "reviews them, and a cancellation of membership is not put on hold. This cannot be undone."
         ),
     ),
 }

@@ -88,7 +88,6 @@ async def record_findings(page: CurrentPage, id: str) -> Response:
     file = await load_case(page, id)
     form = await page.form(FindingsForm, file.case, "findings", findings=_finding_rows(file))
     await offer_provisions_in(page, (row.provision for row in form.findings.all_rows))
-    _require_confirmation_if_letters_unsent(form, file)
 
     if await form.is_valid():
         findings = [row.finding for row in form.findings.rows]
@@ -111,12 +110,10 @@ async def decide_case(page: CurrentPage, id: str) -> Response:
         file.case,
         "decision",
         findings=_finding_rows(file, with_provisions=False),
-        effective_on=file.case.proposed_effective_on,
         document_number=await _next_number(page),
     )
     form.measure.choices = _sanctions_for_decision(page, file)
     form.omit(*(row.provision for row in form.findings.all_rows))
-    _require_confirmation_if_letters_unsent(form, file)
 
     if await form.is_valid():
         with form.sending() as api:
@@ -165,7 +162,6 @@ async def decide_appeal(page: CurrentPage, id: str, each: str = "") -> Response:
     form.readmitted_from.required = False
     if "reconsideration" in file.case.allowed_actions:  # not so after a double click
         _restrict_outcomes(form, file, lifts_cancellation=lifts_cancellation)
-    _require_confirmation_if_letters_unsent(form, file)
 
     if await form.is_valid():
         cancellation = form.cancellation.value or form.unasked_cancellation.value
@@ -221,7 +217,6 @@ async def publish_result(page: CurrentPage, id: str) -> Response:
         redactions=[omission.model_dump() for omission in draft.omissions],
         document_number=await suggested_document_number(page, page.api.results.next_number),
     )
-    _require_confirmation_if_letters_unsent(form, file)
     if not await _editions_if_cleared(page, file):
         form.omit(form.names_cleared_member)
 
@@ -347,18 +342,6 @@ async def _approve_text(page: Page, file: LoadedCase) -> Response:
     )
 
 
-def _require_confirmation_if_letters_unsent(
-    form: FindingsForm | DecisionForm | AppealDecisionForm | PublicationForm, file: LoadedCase
-) -> None:
-    """Ask for confirmation while a paper is unsent.
-
-    An outdated form is left to the API: after a double click, the unsent paper is the form's own.
-    """
-    if not file.unsent_papers:
-        form.omit(form.despite_unsent)
-    form.despite_unsent.required = form.etag.value == file.case.etag
-
-
 async def _render_issuing_form(
     page: Page,
     file: LoadedCase,
@@ -432,7 +415,7 @@ def _sanctions_for_decision(page: Page, file: LoadedCase) -> dict[str, Option]:
 
     sanctions = dict(SANCTIONS)
     for deadline in file.case.deadlines:
-        if deadline.rule == HEARING:
+        if deadline.rule == HEARING and not deadline.is_on_hold:
             day = page.formats.day(deadline.due_on)
             hint = _(
                 "Possible only after %(date)s, even if the member has nothing to add.", date=day

@@ -3,6 +3,7 @@
 import asyncio
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
+from datetime import date
 from functools import partial
 
 from fastapi import APIRouter, Response
@@ -20,10 +21,11 @@ from services.portal.client.lookups import RecordedMember
 from services.portal.documents import case_letters
 from services.portal.documents.case_notes import RULINGS, CaseSinceIssue, letter_annotations
 from services.portal.documents.case_record import CaseAtIssue, PostedPaper, QuotedCharge
+from services.portal.documents.cover_letter import cover_letter
 from services.portal.documents.model import Paper
 from services.portal.documents.notes import party_notes
 from services.portal.documents.office import title_of
-from services.portal.documents.postal_service import TITLES, paper_kind
+from services.portal.documents.postal_service import TITLES, paper_kind, restart_for
 from services.portal.views.documents.addresses import read_address
 from services.portal.views.documents.quotations import ConventionAtIssue
 from services.portal.views.documents.responses import (
@@ -34,6 +36,7 @@ from services.portal.views.documents.responses import (
     send_documents,
 )
 from services.portal.web.citations import Quotation
+from services.portal.web.effects import last_day_of, rule_in
 from services.portal.web.i18n import _, localized, pgettext
 from services.portal.web.page import Back, CurrentPage, Page
 from shared.kernel.ids import short_id
@@ -48,6 +51,14 @@ class _CaseToday:
     case: Case
     docket: Sequence[CaseEntry]
     postings: Mapping[int, Posting]
+    opening_days: Mapping[int, date | None]
+    day: date
+
+    def awaits_posting(self, number: int) -> bool:
+        posting = self.postings.get(number)
+        if posting is None or self.opening_days.get(number):
+            return False
+        return not (posting.posted_on or posting.is_obsolete)
 
 
 @dataclass(frozen=True)
@@ -71,7 +82,8 @@ async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
         raise not_found()
 
     address = await read_address(page, posting)
-    issued, paper = await _read_letter(page, today, entry, address.lines)
+    is_addressed = posting is not None and not posting.was_issued_online
+    issued, paper = await _read_letter(page, today, entry, address.lines if is_addressed else ())
 
     papers = [paper]
     if issued.kind == "succession":
@@ -81,6 +93,9 @@ async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
 
     # Only those who handle the case see its opening. An external decision-maker does, but has no role.
     handles_case = any(entry.action == "opening" for entry in today.docket)
+    if handles_case and (cover := await _cover_for(page, today, issued, address.lines)):
+        papers.insert(0, cover)
+
     return await send_documents(
         page,
         papers,
@@ -88,6 +103,7 @@ async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
         offers_word=handles_case,
         template="documents/case_letter.html",
         posting=posting,
+        awaits_posting=today.awaits_posting(number),
         address=address,
         return_address=issued.office.association.office_address,
     )
@@ -98,8 +114,37 @@ async def _read_case(page: Page, id: str) -> _CaseToday:
     case, docket = await asyncio.gather(api.get(id), all_pages(partial(api.docket, id)))
     postings = await page.api.postings.of_case(id)
     return _CaseToday(
-        case, with_marked_letters(docket), {paper.number: paper for paper in postings.papers}
+        case=case,
+        docket=with_marked_letters(docket),
+        postings={paper.number: paper for paper in postings.papers},
+        opening_days=postings.opening_days,
+        day=postings.as_of,
     )
+
+
+async def _cover_for(
+    page: Page, today: _CaseToday, issued: CaseAtIssue, address: Sequence[str]
+) -> Paper | None:
+    """Return the cover letter of a paper whose posting restarts its deadline, or has done so."""
+    restart = restart_for(issued.entry, today.docket)
+    on_hold = [
+        deadline
+        for deadline in today.case.deadlines
+        if deadline.is_on_hold and deadline.awaited_paper == issued.entry.number
+    ]
+
+    if restart and restart.details.due_on and restart.details.delivery != "opening":
+        day = page.formats.local_date(restart.entered_at)
+        due_on = restart.details.due_on
+    elif on_hold:
+        (deadline,) = on_hold
+        rulebook = await page.site.texts.rulebook(deadline.rulebook_version)
+        day = today.day
+        due_on = max(deadline.due_on, last_day_of(rule_in(rulebook, deadline.rule), day))
+    else:
+        return None
+
+    return Paper(cover_letter(issued, day=day, earliest_due_on=due_on, address=address))
 
 
 def _letters_in_force(docket: Sequence[CaseEntry]) -> list[CaseEntry]:
@@ -189,7 +234,6 @@ async def _case_since_issue(
 ) -> CaseSinceIssue:
     entry = sources.entry
     is_ruling = issued.kind in RULINGS
-    posting = today.postings.get(entry.number)
 
     effective_on = None
     if is_ruling and issued.effective_on:
@@ -205,7 +249,7 @@ async def _case_since_issue(
         deadlines={deadline.rule: deadline.due_on for deadline in today.case.deadlines},
         due_on=sources.standing.due_on,
         effective_on=effective_on,
-        awaits_posting=posting is not None and not (posting.posted_on or posting.is_obsolete),
+        awaits_posting=today.awaits_posting(entry.number),
         changes_elsewhere=[*corrected, *await sources.convention.notes(quotations)],
     )
 
@@ -236,7 +280,12 @@ def _posted_papers(
                 posting.marked_after is not None and posting.marked_after < docket[-1].number
             )
             posted_on = posting.posted_on if was_known else None
-            papers[entry.number] = PostedPaper(paper_kind(entry, posting), posted_on)
+            papers[entry.number] = PostedPaper(
+                kind=paper_kind(entry, posting),
+                posted_on=posted_on,
+                by_hand=posting.by_hand,
+                was_issued_online=posting.was_issued_online,
+            )
     return papers
 
 

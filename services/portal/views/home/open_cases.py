@@ -150,5 +150,6 @@ def _describe(case: Case, outcome: OutcomeInForce | None, member: Member | None)
         return OpenCase(case, step, outcome.measure, ended_on=outcome.ended_on)
 
     ends_on = _announced_expulsion(member)
-    is_stayed = case.status == "reconsideration" and member.status == "member" and not ends_on
+    is_on_hold = member.status == "member" and not ends_on
+    is_stayed = is_on_hold and case.status == "reconsideration" and not outcome.awaits_delivery
     return OpenCase(case, step, outcome.measure, ends_on=ends_on, is_stayed=is_stayed)

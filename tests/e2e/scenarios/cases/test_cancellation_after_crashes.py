@@ -6,14 +6,13 @@ from typing import Any
 
 import pytest
 
-from deploy.demo.association import HEARING_DAYS
 from deploy.demo.caller import path_of
 from deploy.trial.broker import RabbitNode
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import separate
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
-from tests.support.scenario import Scenario, association, ensure_convention
+from tests.support.scenario import HEARING_DAYS, Scenario, association, ensure_convention
 
 A, B = range(2)
 
@@ -50,9 +49,11 @@ async def test_a_cancellation_takes_effect_once_despite_crashes(
             await scenario.advance_days(HEARING_DAYS)
             await amid_kills(lambda: scenario.assign(2, case, "decider"), "cases")
 
+            today = await scenario.today()
+
             # The decision is made while the broker is down.
             await asyncio.to_thread(breakable_rabbit.kill)
-            decision = {"text": "依第二十三条。", "measure": "cancellation"}
+            decision = {"text": "依第二十三条。", "measure": "cancellation", "effective_on": today}
             await amid_kills(
                 lambda: scenario.do(decider, case, "decision", **decision),
                 "cases",

@@ -4,11 +4,11 @@ from typing import Any
 
 import pytest
 
-from deploy.demo.association import CONDUCT, HEARING_DAYS, NO_CONFLICT, finding
+from deploy.demo.association import CONDUCT, NO_CONFLICT, finding
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import Suite
-from tests.support.scenario import Scenario, association
+from tests.support.scenario import HEARING_DAYS, Scenario, association
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -4,13 +4,13 @@ from typing import Any
 
 import pytest
 
-from deploy.demo.association import CONDUCT, HEARING_DAYS, finding
+from deploy.demo.association import CONDUCT, finding
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
 from tests.support.pages.portal_client import PortalClient
-from tests.support.scenario import Scenario, association
+from tests.support.scenario import HEARING_DAYS, Scenario, association
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -103,7 +103,7 @@ async def test_a_cancellation_waits_for_the_full_hearing_period_even_after_a_res
         assert early["code"] == "hearing_term_runs"
 
         await scenario.advance_days(HEARING_DAYS - 5)
-        await scenario.do(decider, case, "decision", **cancellation)
+        await scenario.expel_at_once(decider, case)
         await wait_until_expelled(scenario, case)
 
 

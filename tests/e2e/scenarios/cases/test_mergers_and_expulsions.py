@@ -5,12 +5,12 @@ from typing import Any
 
 import pytest
 
-from deploy.demo.association import HEARING_DAYS, finding
+from deploy.demo.association import finding
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import Suite
 from tests.support.pages.portal_client import PortalClient, page_of
-from tests.support.scenario import Scenario, association
+from tests.support.scenario import HEARING_DAYS, Scenario, association
 from tests.support.scenarios.violation_cases import (
     MERGER_EVIDENCE,
     STATEMENT,
@@ -59,7 +59,7 @@ async def expel_after_two_mergers(scenario: Scenario) -> dict[str, Any]:
         await merge_respondent(scenario, case, unit, buyer)
 
     await scenario.advance_days(HEARING_DAYS)
-    await scenario.do(decider, case, "decision", measure="cancellation", **STATEMENT)
+    await scenario.expel_at_once(decider, case)
     await wait_for_effects(scenario, case, "moot")
     return case
 
@@ -181,7 +181,7 @@ async def expel_twice_and_annul_the_first(scenario: Scenario) -> tuple[Any, Any]
     await prepare_for_decision(scenario, first, second, minor)
     await scenario.do(decider, minor, "decision", measure="circular", **STATEMENT)
     for case, effect in ((first, "ended"), (second, "moot")):
-        await scenario.do(decider, case, "decision", measure="cancellation", **STATEMENT)
+        await scenario.expel_at_once(decider, case)
         await wait_for_effects(scenario, case, effect)
     await scenario.do(decider, second, "publication", text={"zh": "违反第十三条。"})
 
@@ -227,9 +227,7 @@ async def test_a_second_expulsion_does_not_say_that_the_unit_had_left(suite: Sui
         first, second = [await scenario.case(A) for _ in range(2)]
         await prepare_for_decision(scenario, first, second)
         for case, effect in ((first, "ended"), (second, "moot")):
-            await scenario.do(
-                scenario.officer(2), case, "decision", measure="cancellation", **STATEMENT
-            )
+            await scenario.expel_at_once(scenario.officer(2), case)
             await wait_for_effects(scenario, case, effect)
         await scenario.do(scenario.officer(2), second, "publication", text={"zh": "违反第十三条。"})
         result = (await scenario.unit(B).get("/v1/case-results"))["items"][0]

@@ -5,12 +5,12 @@ from typing import Any
 
 import pytest
 
-from deploy.demo.association import CONDUCT, HEARING_DAYS, RESPONSE_DAYS, finding
+from deploy.demo.association import CONDUCT, finding
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
 from tests.support.pages.portal_client import PortalClient, page_of
-from tests.support.scenario import Scenario, association
+from tests.support.scenario import HEARING_DAYS, RESPONSE_DAYS, Scenario, association
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -224,7 +224,8 @@ async def reopen_after_an_appeal(scenario: Scenario) -> Any:
 async def expel_after_reopening(scenario: Scenario) -> Any:
     case = await reopen_after_an_appeal(scenario)
     await scenario.advance_days(RESPONSE_DAYS)
-    await review(scenario, case, SECOND_REVIEWER, outcome="replaced", measure="cancellation")
+    at_once = {"measure": "cancellation", "effective_on": await scenario.today()}
+    await review(scenario, case, SECOND_REVIEWER, outcome="replaced", **at_once)
     await wait_for_ending(scenario, "cancelled")
     return case
 

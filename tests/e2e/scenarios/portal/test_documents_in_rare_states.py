@@ -6,13 +6,13 @@ from types import SimpleNamespace
 import pytest
 import pytest_asyncio
 
-from deploy.demo.association import HEARING_DAYS, NO_CONFLICT, finding
+from deploy.demo.association import NO_CONFLICT, finding
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
 from tests.support.pages.portal_client import PortalClient, page_of
 from tests.support.postgres import raw_connection
 from tests.support.requests.world import a_circular
-from tests.support.scenario import association
+from tests.support.scenario import HEARING_DAYS, association
 from tests.support.scenarios.violation_cases import (
     decide_deferred_cancellation,
     merge_respondent,
@@ -146,7 +146,7 @@ async def merger(suite):
     )
     await scenario.advance_days(HEARING_DAYS)
     await scenario.assign(2, case, "decider")
-    await scenario.do(scenario.officer(2), case, "decision", measure="cancellation", **TEXT)
+    await scenario.expel_at_once(scenario.officer(2), case)
     await wait_for_effects(scenario, case, "moot")
 
     decision = await latest_letter(suite, scenario, case, "decision")

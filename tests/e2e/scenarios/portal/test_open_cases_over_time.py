@@ -3,7 +3,6 @@
 import pytest
 import pytest_asyncio
 
-from deploy.demo.association import RESPONSE_DAYS
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import embedded
@@ -14,6 +13,7 @@ from tests.support.pages.paperwork import (
     REVIEW,
     Paperwork,
 )
+from tests.support.scenario import RESPONSE_DAYS
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -186,6 +186,7 @@ async def test_an_empty_form_marks_the_field_that_is_missing(
 
 
 async def advance_without_timers(office: CaseOffice, days: int) -> None:
+    await office.open_papers()
     await office.execute(LATER % days)
 
 

@@ -1,13 +1,12 @@
-"""Which papers must be posted, who learns of them, and what the pages offer if they are late."""
+"""Which papers must be posted, and who learns of them."""
 
 import pytest
 
 from shared.contracts.membership import Ending
-from shared.kernel.actor import Role, Scope
+from shared.kernel.actor import Scope
 from tests.support.cases.deadlines import iso_day_in
 from tests.support.cases.letters import record_letter
 from tests.support.cases.postings import (
-    expel_in_silence,
     post_today,
     postings_of,
     served_by_post,
@@ -16,8 +15,6 @@ from tests.support.cases.postings import (
 from tests.support.cases.violation_case import STATEMENT, C, Case
 
 pytestmark = pytest.mark.asyncio(loop_scope="session")
-
-INVESTIGATOR = ("officer 1", Role.CASE_OFFICER)
 
 
 async def unposted(office, officer=1):
@@ -153,42 +150,3 @@ async def test_a_recused_officer_learns_nothing_of_the_papers(office):
     assert await unposted(office, officer=4) == []
     await office.officer(4).request("GET", f"{case.path}/postings", expect=404)
     await post_today(case, 3, officer=4, expect=404)
-
-
-@pytest.mark.parametrize("day", ["2199-01-01", pytest.param(None, marks=pytest.mark.slow)])
-async def test_unposted_papers_block_nothing_and_give_the_day_of_the_expulsion(office, day):
-    case = await served_by_post(office)
-    await expel_in_silence(case, effective_on=day)
-    await case.publish()
-
-    papers = await unposted(office)
-    assert [paper["action"] for paper in papers] == ["service", "findings", "decision"]
-    assert papers[-1]["expulsion_on"] == (day or (await postings_of(case))["as_of"])
-
-
-@pytest.mark.slow
-async def test_a_paper_posted_after_its_deadline_can_be_issued_again(office, pages):
-    case = await served_by_post(office)
-    await office.advance_days(16)
-    await post_today(case, 3)
-    assert "16 days. Issue the notice again" in await pages.text(INVESTIGATOR, case.path)
-
-    page = await pages.complete(INVESTIGATOR, f"{case.path}/service", {"text": "请答辩。"})
-    assert "the delay in posting" not in page
-
-
-@pytest.mark.slow
-async def test_a_double_click_does_not_ask_about_the_forms_own_paper(office, pages):
-    case = await served_by_post(office)
-    await post_today(case, 3)
-    await office.advance_days(16)
-    form = await pages.open_form(INVESTIGATOR, f"{case.path}/findings")
-    fields = {
-        "findings-0-verdict": "harmful",
-        "findings-0-reasons": "属实。",
-        "intended": "circular",
-        "text": "结论。",
-    }
-
-    for _ in range(2):
-        assert (await pages.send(INVESTIGATOR, form, fields)).status_code == 303

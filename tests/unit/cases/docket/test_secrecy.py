@@ -180,7 +180,7 @@ def test_every_officer_action_visible_outside_the_organ_is_checked() -> None:
         Action.EXTENSION_REQUEST,
         Action.RECONSIDERATION_REQUEST,
     }
-    by_service = {Action.CLOSURE, Action.EFFECT, Action.REMINDER, Action.MISSED}
+    by_service = {Action.CLOSURE, Action.EFFECT, Action.REMINDER, Action.MISSED, Action.RESTART}
     assert checked == VIOLATION_CASE.rules.keys() - kept - by_others - by_service
 
 

@@ -210,6 +210,12 @@ VIOLATION_CASE = Procedure(
             visible_to=ORGAN_AND_RESPONDENT,
         ),
         ActionRule(
+            Action.RESTART,
+            allowed_in=IN_PROGRESS_OR_DECIDED,
+            by=SERVICE_ONLY,
+            visible_to=ORGAN_AND_RESPONDENT,
+        ),
+        ActionRule(
             Action.REMINDER,
             allowed_in=IN_PROGRESS,
             by=SERVICE_ONLY,
