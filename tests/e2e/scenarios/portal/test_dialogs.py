@@ -6,10 +6,11 @@ from urllib.parse import urlencode
 import pytest
 import pytest_asyncio
 
+from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
 from tests.support.eventually import eventually
 from tests.support.pages.case_banner import in_words
-from tests.support.pages.paperwork import FACTS, MEMBERS, OTHER, RESPONDENT, Paperwork
+from tests.support.pages.paperwork import APPEAL, FACTS, MEMBERS, OTHER, RESPONDENT, Paperwork
 from tests.support.pages.portal_client import PortalClient, page_of
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -121,6 +122,77 @@ async def test_the_text_of_a_result_awaits_approval_if_the_dialog_says_so(
     assert f"{ACCUSED} has breached the convention" in sentence
     assert work.scenario.units[RESPONDENT] in str(result)
     assert ("second case officer" not in sentence) == (FACTS in str(result)) == is_rulings_author
+
+
+# Ruling on a case, and on an appeal
+
+
+async def wait_for_scheduled_end(work, *, exists):
+    """Wait until the register has, or does not have, a day for the respondent's expulsion, and return it."""
+
+    async def has_followed():
+        return bool(await scheduled_end(work, RESPONDENT)) == exists
+
+    await eventually(has_followed)
+    return await scheduled_end(work, RESPONDENT)
+
+
+async def appeal(work, case):
+    respondent = work.scenario.unit(RESPONDENT)
+    await work.scenario.do(respondent, case, "reconsideration-request", text=APPEAL, complete=True)
+    await work.scenario.assign(4, case, "reviewer")
+
+
+async def rule(work, case, action, **choices):
+    """Send the form of a ruling with these choices, and return what its dialog said before."""
+    client = await officer(work, 2 if action == "decision" else 4)
+    form = f"{page_of(case)}/{action}"
+    sentence = await dialog(client, form, **choices)
+    await client.complete(form, {"text": "理由如上。", **choices})
+    return sentence
+
+
+@pytest_asyncio.fixture(loop_scope="module")
+async def undecided(work):
+    case = await work.served_case()
+    await work.prepare_expulsion(case)
+    return case
+
+
+@pytest.mark.parametrize(
+    ("days", "reservation"),
+    [(None, "or later if it can still appeal then"), (3, "before its time to appeal has run out")],
+)
+async def test_an_expulsion_is_set_for_the_day_of_the_dialog_until_an_appeal_lifts_it(
+    work, undecided, days, reservation
+):
+    entered = await in_days(work, days) if days else ""
+
+    sentence = await rule(work, undecided, "decision", measure="cancellation", effective_on=entered)
+
+    day = await wait_for_scheduled_end(work, exists=True)
+    assert f"is set to end on {in_words(day)}, {reservation}." in sentence
+
+    await appeal(work, undecided)
+    await wait_for_scheduled_end(work, exists=False)
+    assert "An appeal before the membership ends puts this on hold." in sentence
+
+    sentence = await rule(work, undecided, "reconsideration", outcome="annulled")
+    standing = await work.scenario.officer(4).get(f"{path_of(undecided)}/standing")
+    assert sentence.endswith("is lifted. No sanction applies.")
+    assert standing["measure"] is None
+
+
+async def test_an_upheld_expulsion_is_set_for_the_day_of_the_dialog(work, undecided):
+    await work.decide_expulsion(undecided, await in_days(work, 40))
+    await wait_for_scheduled_end(work, exists=True)
+    await appeal(work, undecided)
+    await wait_for_scheduled_end(work, exists=False)
+
+    sentence = await rule(work, undecided, "reconsideration", outcome="confirmed")
+
+    day = await wait_for_scheduled_end(work, exists=True)
+    assert sentence == f"Membership of {ACCUSED} is set to end on {in_words(day)}."
 
 
 # Withdrawing
