@@ -29,7 +29,9 @@ def may(day):
 
 
 TODAY = may(6)
-CASE = RulingContext("X", is_member=True, today=TODAY, appeal_until=may(21), formats=FORMATS)
+CASE = RulingContext(
+    "X", is_member=True, today=TODAY, appeal_until=may(21), default_on=may(22), formats=FORMATS
+)
 REPRIMANDED = replace(CASE, measure="circular")
 PENDING = replace(CASE, measure="cancellation", pending_on=may(22))
 OVERDUE = replace(PENDING, pending_on=may(5))
@@ -64,6 +66,14 @@ def test_a_decision_names_its_sanction_and_the_day(measure, day, expected):
     choices = RulingChoices(measure=measure, effective_on=may(day))
 
     assert expected in describe_decision(choices, CASE)[0]
+
+
+def test_no_day_is_promised_to_an_officer_who_cannot_decide():
+    choices = RulingChoices(measure="cancellation")
+
+    (sentence,) = describe_decision(choices, replace(CASE, default_on=None))
+
+    assert "cannot decide this case now" in sentence
 
 
 def test_a_cancellation_ends_no_membership_that_has_already_ended():

@@ -2,7 +2,7 @@
 
 import asyncio
 from dataclasses import dataclass
-from datetime import date, timedelta
+from datetime import date
 from typing import Annotated
 
 from fastapi import APIRouter, Query, Response
@@ -45,7 +45,7 @@ class RulingContext:
 
     ``appeal_until`` is the last day of an appeal period that starts today, without holidays. ``measure`` is the
     sanction in force. ``pending_on`` is the date of a cancellation in force that has yet to end the membership.
-    ``default_on`` is the date that the API gives a new cancellation without one.
+    ``default_on`` is the date that the API gives a new cancellation without one. It is None if the visitor cannot rule.
     """
 
     name: str
@@ -173,7 +173,10 @@ def describe_publication(name: str, *, has_breach: bool, may_need_approval: bool
 
 def _describe_expulsion(effective_on: date | None, case: RulingContext) -> list[str]:
     """Describe a new cancellation of membership. A date after the appeal period moves with that period."""
-    day = effective_on or case.default_on or case.appeal_until + timedelta(days=1)
+    if case.default_on is None:
+        return [_("You cannot decide this case now. Go back to its page.")]
+
+    day = effective_on or case.default_on
     if day < case.today:
         return [past_date_warning(day, case.formats)]
     if not case.is_member:
