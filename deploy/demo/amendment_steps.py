@@ -2,6 +2,7 @@
 
 import json
 from collections.abc import Awaitable, Callable, Mapping
+from datetime import date
 from typing import Any
 
 from rich.console import Console
@@ -15,8 +16,6 @@ AMENDED_ARTICLE = "art_27"
 INITIATIVE = {"key": "amendment.initiative", "value": {"numerator": 1, "denominator": 10}}
 ADOPTION = {"key": "amendment.adoption", "value": {"numerator": 3, "denominator": 4}}
 ANNEX_INITIATIVE = {"key": "annex.initiative", "value": {"numerator": 1, "denominator": 20}}
-NOTICE_DAYS = 16
-VOTING_DAYS = 31
 VOTES_TO_SPARE = 7
 
 ForEach = Callable[[str, Callable[[str], Awaitable[None]]], Awaitable[None]]
@@ -60,7 +59,6 @@ class AmendmentScenario:
     async def import_the_convention(self, title: Mapping[str, str] | None = None) -> None:
         """Import the convention's published text as version 1. The default title is that of the bundled summary."""
         body = convention_import_body(await self._secretary.get("/v1/convention"))
-        body["rule_changes"] = [{"key": "holidays.CN", "value": {"days": 0}}]
         if title is not None:
             body["title"] = dict(title)
         if self._convention_text is not None:
@@ -188,7 +186,7 @@ class AmendmentScenario:
     async def _hold_ballot(self, proposal: Mapping[str, Any], *, short_by: int) -> Any:
         """Hold a ballot that gets ``short_by`` fewer votes in favor than required, and return the decided proposal."""
         path = f"/v1/proposals/{proposal['id']}"
-        await self._advance_days(NOTICE_DAYS)
+        await self._let_stage_end(path)
         opened = await self._secretary.get(path)
         if opened["status"] != "open":
             raise UnexpectedResponse(f"a ballot did not open; its status is {opened['status']}")
@@ -201,8 +199,14 @@ class AmendmentScenario:
             await self._representatives[member_id].put(f"{path}/vote", {"choice": choice})
 
         await self._for_each("Members vote", vote)
-        await self._advance_days(VOTING_DAYS)
+        await self._let_stage_end(path)
         return await self._secretary.get(path)
+
+    async def _let_stage_end(self, path: str) -> None:
+        """Advance the clock to the day after a proposal's present deadline, which a holiday can have postponed."""
+        due_on = date.fromisoformat((await self._secretary.get(path))["due_on"])
+        today = date.fromisoformat((await self._secretary.get("/v1/days-off"))["today"])
+        await self._advance_days((due_on - today).days + 1)
 
     async def _recount(self, decided: Mapping[str, Any]) -> None:
         """Recount the ballot's public record with the independent verifier in ``deploy/verify.py``."""

@@ -1,11 +1,11 @@
 """Builds the data of the amendments service."""
 
-from deploy.demo.amendment_steps import NOTICE_DAYS, VOTING_DAYS
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
 from tests.bench.growth.office import GrowthClients, Record, do, each
 from tests.support.requests.text import INTERPRETATION
 from tests.support.scenario import summary_import_body
+from tests.support.scenarios.proposals import NOTICE_DAYS, VOTING_DAYS
 
 
 def _proposal(version: int, article: int, number: int = 0) -> Record:
