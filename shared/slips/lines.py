@@ -15,12 +15,17 @@ from shared.slips.options import ANY_MARK, BOXES, find_marks, mask, split_option
 
 
 class AnswerKind(StrEnum):
-    """The type of answer that a reply slip question expects."""
+    """The type of answer that a reply slip question expects.
+
+    A `number` is a whole number from 0 to 1,000,000,000. A `decimal` can be negative, has up to 15 digits, of which at
+    most 4 follow the point, and is written as a string, such as `"-356.8"`.
+    """
 
     TEXT = "text"
     NUMBER = "number"
     CHOICE = "choice"
     FILE = "file"
+    DECIMAL = "decimal"
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,6 +51,7 @@ CHOICE_SEPARATOR = "\n"
 
 _KINDS = {
     **dict.fromkeys(("数字", "人数", "number"), AnswerKind.NUMBER),
+    **dict.fromkeys(("小数", "decimal"), AnswerKind.DECIMAL),
     **dict.fromkeys(("文件", "附件", "file"), AnswerKind.FILE),
 }
 _BLANKS = " \u3000_＿"

@@ -27,6 +27,7 @@ UNINDEXED_FOREIGN_KEYS = {
 
 OUTER_COLUMNS = {
     "electors.period_id": "the value by which a correlated subquery looks up a period",
+    "replies.member_id": "the value by which correlated subqueries look up what the member owes",
 }
 
 COMPARISONS = {operators.eq, operators.lt, operators.le, operators.gt, operators.ge}

@@ -141,6 +141,16 @@
   - POST /v1/membership-pending-acts/{act_id}/agreement can answer 409 person_not_chosen
 
 - check: errors
+  changelog: "which can answer `rewording_unknown`"
+  differences:
+  - PUT /v1/circulars/{circular_id}/draft can answer 422 rewording_unknown
+
+- check: events
+  changelog: "has `reply_on_file`"
+  differences:
+  - the frozen schema of the event notifications.circular.acknowledgement_due.v1 was edited
+
+- check: errors
   changelog: "with `succession_under_way`"
   differences:
   - POST /v1/* can answer 409 succession_under_way

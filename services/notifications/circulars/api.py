@@ -10,7 +10,11 @@ from sqlalchemy import Row
 
 from services.notifications.association.domain import MAX_UPLOAD_BYTES
 from services.notifications.circulars.domain.blocking import check_not_blocked
-from services.notifications.circulars.domain.circular import Circular, CircularCategory
+from services.notifications.circulars.domain.circular import (
+    MAX_CIRCULAR_DOCUMENTS,
+    Circular,
+    CircularCategory,
+)
 from services.notifications.circulars.domain.lifecycle import CircularAction, CircularStatus
 from services.notifications.circulars.errors import (
     AcknowledgeByTooEarly,
@@ -22,6 +26,7 @@ from services.notifications.circulars.errors import (
     NamedUnitsNotMembers,
     NobodyMissed,
     RemindedToday,
+    RewordingUnknown,
     RosterNotReady,
     SubcategoryNotAllowed,
     TooManyDocuments,
@@ -81,14 +86,18 @@ class CircularsContext(NotificationsContext):
 
     def listed_circular(self, row: Row[Any], *, counts: bool) -> ListedCircularOut:
         """Convert a database row to an item in the list of circulars."""
+        circular = from_row(Circular, row)
+        due_on = row.deadline.on if row.deadline else row.content.acknowledge_by
         return ListedCircularOut.of(
-            from_row(Circular, row),
+            circular,
             self.actor,
             self.url,
             reminded_today=self.is_secretary and row.reminded_today,
             addressed=row.addressed if counts else None,
             acknowledged=row.acknowledged if counts else None,
-            due_on=row.deadline.on if row.deadline else row.content.acknowledge_by,
+            due_on=None if circular.is_text_blocked else due_on,
+            replied=row.replied if counts else None,
+            answer_again=row.answer_again if counts else None,
         )
 
 
@@ -159,7 +168,7 @@ async def list_circulars(
     counts: Annotated[
         bool,
         Query(
-            description="If false, `addressed` and `acknowledged` are null. This is faster if there are many members."
+            description="If false, `addressed`, `acknowledged`, `replied` and `answer_again` are null. This is faster if there are many members."
         ),
     ] = True,
 ) -> Page[ListedCircularOut]:
@@ -215,7 +224,14 @@ async def read_circular(circular_id: CircularId, ctx: CurrentCircularsContext) -
     summary="Update a draft circular",
     tags=[WRITING],
 )
-@declares(AudienceKindFixed, NotAllowedNow, SectorUnknown, SubcategoryNotAllowed, etag=True)
+@declares(
+    AudienceKindFixed,
+    NotAllowedNow,
+    RewordingUnknown,
+    SectorUnknown,
+    SubcategoryNotAllowed,
+    etag=True,
+)
 async def edit_circular(
     circular_id: CircularId,
     body: DraftCircular,
@@ -233,6 +249,7 @@ async def edit_circular(
         slip=body.slip,
         subcategory=body.subcategory,
         keep_subcategory="subcategory" not in body.model_fields_set,
+        rewordings=body.same_meaning.rewordings() if body.same_meaning else None,
     )
     return await ctx.circular(edited)
 
@@ -384,6 +401,9 @@ async def correct_circular(
 
     When the correction is issued, all recipients of the original are notified, even if they have since changed sector
     or left. The original then no longer has to be acknowledged.
+
+    Answers to unchanged questions are copied to the correction, where members confirm or change them. For reworded
+    ones, see `same_meaning` in the draft. The preview counts the members that would have to answer again.
     """
     correction = await circulars.correct_circular(
         ctx.tx, circular_id, expected, body.mistake if body else None
@@ -538,6 +558,13 @@ class BlockContent(Body):
     reasons: Annotated[
         Prose, Field(description="Shown to all addressees. Do not quote the blocked content.")
     ]
+    document_ids: Annotated[
+        list[SingleLine] | None,
+        Field(
+            max_length=MAX_CIRCULAR_DOCUMENTS,
+            description="Attached files to erase as well, under the same approval.",
+        ),
+    ] = None
 
 
 @blocking_router.post(
@@ -551,10 +578,11 @@ async def block_circular(
     approves the request. The same text is also erased from its original, its corrections and its copies for missed
     members.
 
-    The title, hash, reasons and attached files remain. The addressees are notified and no longer have to acknowledge
-    the circular. Copies that were already delivered cannot be recalled.
+    The title, hash and reasons remain, and so do the attached files that are not in `document_ids`. The addressees are
+    notified and no longer have to acknowledge the circular. Copies that were already delivered cannot be recalled.
     """
-    return await ctx.circular(await blocking.block_text(ctx.tx, circular_id, body.reasons))
+    blocked = await blocking.block_text(ctx.tx, circular_id, body.reasons, body.document_ids or ())
+    return await ctx.circular(blocked)
 
 
 @blocking_router.post(
@@ -572,7 +600,10 @@ async def block_circular_document(
     The file's title and hash move to the circular's `blocked` list, and the addressees are notified. Copies that were
     already downloaded cannot be recalled.
     """
-    return await ctx.circular(await blocking.block_document(ctx.tx, circular_id, id, body.reasons))
+    blocked = await blocking.block_document(
+        ctx.tx, circular_id, id, body.reasons, body.document_ids or ()
+    )
+    return await ctx.circular(blocked)
 
 
 supplements_router = APIRouter(

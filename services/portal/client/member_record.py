@@ -44,6 +44,7 @@ class Circular(Model):
     title: Text
     issued_at: datetime | None
     blocked: list[BlockedContent]
+    is_withdrawn: bool
     corrected_by: str | None
     corrects: str | None
 

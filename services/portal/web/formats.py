@@ -1,6 +1,7 @@
 """Dates, numbers and bilingual texts as a page shows them. Templates use these methods as filters."""
 
 from datetime import date, datetime, timedelta
+from decimal import Decimal
 from functools import lru_cache
 from urllib.parse import quote, urlencode
 from zoneinfo import ZoneInfo
@@ -54,8 +55,12 @@ class Formats:
     def local_date(self, value: date) -> date:
         return value.astimezone(self._zone).date() if isinstance(value, datetime) else value
 
-    def number(self, value: float) -> str:
-        return numbers.format_decimal(value, locale=LOCALES[self._language])
+    def number(self, value: float | Decimal) -> str:
+        """Format a number. A ``Decimal`` is exact, so it keeps all its places."""
+        is_rounded = not isinstance(value, Decimal)
+        return numbers.format_decimal(
+            value, locale=LOCALES[self._language], decimal_quantization=is_rounded
+        )
 
     def filesize(self, size: int) -> str:
         if size >= 2**20:

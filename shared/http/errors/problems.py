@@ -381,16 +381,30 @@ def _format_error(
     return {**location, "code": code.replace(" ", "_"), "message": message}
 
 
+class KnownKey(str):
+    """A key in the location of a validation error that the service itself has defined, though it is no field name."""
+
+    __slots__ = ()
+
+
 def _with_location(error: Mapping[str, Any], body: Any) -> dict[str, Any]:
     """Convert a Pydantic validation error to a dict with its location, code and limits.
 
     The JSON pointer is cut off before any key that cannot be a field name, because such a key is caller input.
     """
     source, *path = error["loc"]
-    segments = list(takewhile(lambda segment: _FIELD_NAME.fullmatch(str(segment)), path))
+    segments = list(
+        takewhile(
+            lambda segment: isinstance(segment, KnownKey) or _FIELD_NAME.fullmatch(str(segment)),
+            path,
+        )
+    )
     if source == "body":
         segments = list(_segments_in_body(segments, body))
-        location = {"pointer": "".join(f"/{segment}" for segment in segments)}
+        escaped = (
+            str(segment).replace("~", "~0").replace("/", "~1") for segment in segments
+        )  # RFC 6901
+        location = {"pointer": "".join(f"/{segment}" for segment in escaped)}
     else:
         location = {"parameter": str(segments[0]) if segments else str(source)}
     return {**location, "code": error["type"], "limits": error.get("ctx", {})}

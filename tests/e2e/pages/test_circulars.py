@@ -41,7 +41,30 @@ async def test_circulars_from_the_draft_to_the_replies(
         check = await ask_the_council_to_confirm(they)
         await correct_and_withdraw(they, office, meeting, check)
         await use_the_inbox(they)
+        await correct_the_slip(they, meeting)
         await send_while_the_register_is_delayed(they, office, postgres)
+
+
+async def correct_the_slip(they, meeting):
+    await they.become("secretary")
+    await they.open(meeting)
+    await they.do("Send a correction", {"mistake": "回执栏目有误。"})
+    reworded = {"repeated-1-text": "现任职务", "repeated-2-choices": "数据/算法\n网络安全\n出海"}
+    await they.do("Edit the draft", reworded)
+    await they.keep_snapshot("to decide")
+    await they.do("Save and preview", {"r0": "Same meaning", "r1": "Different meaning"})
+    await they.sees("must answer again: 1")
+    await they.keep_snapshot("reworded")
+    await they.do("Send now")
+    await they.sees("1 member must answer again")
+    await they.keep_snapshot("corrected")
+
+    correction = they.path
+    await they.become("member-a")
+    await they.open(correction)
+    await they.keep_snapshot("to answer again")
+    await they.do("Send the reply", {"rows-1-q4": "网络安全"})
+    await they.sees("胡斌 · 法务总监 · 网络安全")
 
 
 async def send_while_the_register_is_delayed(they, office, postgres):

@@ -108,9 +108,9 @@ async def test_the_author_can_withdraw_a_request_before_it_changes_anything(suit
     await they.open(page_of(imported))
     await they.sees("Nothing has changed yet")
 
-    await they.do("Withdraw")
+    await they.do("Cancel the request")
 
-    await they.sees("Your request has been withdrawn.")
+    await they.sees("Your request has been cancelled.")
 
 
 async def test_the_approver_of_a_retention_period_sees_how_much_it_would_delete(they, retention):
@@ -152,7 +152,7 @@ async def test_every_approval_page_passes_the_audit_and_every_form_can_be_sent(
         await they.become("secretary")
         await they.open(page_of(imported))
         await they.keep_snapshot("import")
-        await they.do("Withdraw")
+        await they.do("Cancel the request")
 
         await they.become("registrar")
         await they.open(page_of(retention))

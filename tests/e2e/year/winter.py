@@ -104,7 +104,7 @@ async def march_the_council_replies(they: People) -> None:
     await they.press("保存并预览", {**text, **council, "response": "填写自定义回执"})
     attends = {"questions-0-text": "是否参加", "questions-0-answer": "单选"}
     await they.press("添加问题", {**attends, "questions-0-choices": "参加\n不参加"})
-    await they.press("添加问题", {"questions-1-text": "参加人数", "questions-1-answer": "数字"})
+    await they.press("添加问题", {"questions-1-text": "参加人数", "questions-1-answer": "整数"})
     await they.press("添加栏目", {"questions-2-text": "盖章件", "questions-2-answer": "上传文件"})
     await they.do("保存并预览", {"repeated-0-text": "姓名"})
     await they.reads("12家", *COUNCIL)

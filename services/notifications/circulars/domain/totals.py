@@ -1,8 +1,9 @@
 """Totals of the replies to a circular, overall and for each option of its first question."""
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass
+from decimal import Decimal
 
 from shared.slips.lines import CHOICE_SEPARATOR, AnswerKind, ReplySlipQuestion
 
@@ -17,7 +18,7 @@ class AnswerCount:
     question: str
     option: str | None
     count: int
-    sum: int
+    sum: Decimal
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,6 +39,7 @@ class QuestionTotal:
     question: ReplySlipQuestion
     answered: int
     sum: int | None
+    decimal_sum: Decimal | None
     options: dict[str, int]
 
 
@@ -64,7 +66,7 @@ def totals_of(
 ) -> ReplySlipTotals:
     """Add up the counts of ``groups`` of replies to a circular. Unanswered questions and options get a count of 0."""
     answered = Counter[str]()
-    sums = Counter[str]()
+    sums = defaultdict[str, Decimal](Decimal)
     chosen = Counter[tuple[str, str]]()
     for group in groups:
         for answer in group.answers:
@@ -82,7 +84,8 @@ def totals_of(
             QuestionTotal(
                 question,
                 answered=answered[question.text],
-                sum=sums[question.text] if question.kind is AnswerKind.NUMBER else None,
+                sum=int(sums[question.text]) if question.kind is AnswerKind.NUMBER else None,
+                decimal_sum=sums[question.text] if question.kind is AnswerKind.DECIMAL else None,
                 options={option: chosen[question.text, option] for option in question.options},
             )
             for question in questions

@@ -15,6 +15,19 @@ from services.notifications.circulars.domain.totals import (
 from shared.http.responses.views import View, response_example
 from shared.slips.lines import AnswerKind
 
+UnansweredCount = Annotated[
+    int,
+    Field(
+        description="How many of the `outstanding` addressees have no reply on file. The others replied before a correction, and must confirm it or answer again."
+    ),
+]
+AnswerAgainCount = Annotated[
+    int,
+    Field(
+        description="How many of the `outstanding` addressees replied before a correction, and must answer again."
+    ),
+]
+
 
 class OptionCountOut(View):
     """The number of times that an option was chosen."""
@@ -36,7 +49,7 @@ class QuestionTotalOut(View):
     sum: Annotated[
         int | None,
         Field(
-            description="The sum of the answers. Null unless the question asks for a number.",
+            description="The sum of the answers. Null unless the question has the kind `number`.",
             json_schema_extra={"format": "int64"},
         ),
     ]
@@ -46,13 +59,25 @@ class QuestionTotalOut(View):
             description="Empty unless the question is a choice. With `multiple`, the counts can add up to more than `answered`."
         ),
     ]
+    decimal_sum: Annotated[
+        str | None,
+        Field(
+            description="The exact sum of the answers, such as `321.8`. Null unless the question has the kind `decimal`."
+        ),
+    ]
 
     @classmethod
     def of(cls, total: QuestionTotal) -> Self:
         options = [
             OptionCountOut(option=option, count=count) for option, count in total.options.items()
         ]
-        return cls.from_row(total.question, answered=total.answered, sum=total.sum, options=options)
+        return cls.from_row(
+            total.question,
+            answered=total.answered,
+            sum=total.sum,
+            options=options,
+            decimal_sum=None if total.decimal_sum is None else f"{total.decimal_sum:f}",
+        )
 
 
 class _TotalsOut(View):
@@ -85,6 +110,7 @@ _ATTENDANCE = {
     "multiple": False,
     "answered": 12,
     "sum": None,
+    "decimal_sum": None,
     "options": [{"option": "参加", "count": 12}, {"option": "不参加", "count": 0}],
 }
 _NAMES = _ATTENDANCE | {
@@ -106,6 +132,8 @@ class ReplyTotalsOut(_TotalsOut):
             "questions": [_ATTENDANCE, _NAMES],
             "addressed": 60,
             "outstanding": 48,
+            "unanswered": 48,
+            "answer_again": 0,
             "by_first_answer": [{**_COUNTS, "questions": [_NAMES], "option": "参加"}],
         }
     )
@@ -120,6 +148,8 @@ class ReplyTotalsOut(_TotalsOut):
             description="The totals for each option of the first question that was chosen at least once. Empty unless the first question is a choice, and is neither `repeated` nor `multiple`."
         ),
     ]
+    unanswered: UnansweredCount
+    answer_again: AnswerAgainCount
 
     @classmethod
     def of(cls, notice: Any, groups: Sequence[ReplyGroup]) -> Self:
@@ -129,6 +159,8 @@ class ReplyTotalsOut(_TotalsOut):
             totals_of(questions, groups),
             addressed=notice.addressed,
             outstanding=notice.outstanding,
+            unanswered=notice.outstanding - notice.outstanding_replies,
+            answer_again=notice.answer_again,
             by_first_answer=[
                 OptionTotalsOut.from_totals(totals, option=option)
                 for option, totals in totals_by_first_answer(questions, groups).items()

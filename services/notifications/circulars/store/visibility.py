@@ -15,6 +15,7 @@ from sqlalchemy import (
     and_,
     any_,
     bindparam,
+    case,
     exists,
     false,
     func,
@@ -41,6 +42,7 @@ from services.notifications.notices.store.audiences import (
     CIRCULAR_ADDRESSEE_COUNT,
     END_OF_MANDATE,
     HAD_DEADLINE_PASSED,
+    IS_TEXT_BLOCKED,
     WATERMARK,
     circular_applies_to,
     count_circular_addressees,
@@ -48,7 +50,11 @@ from services.notifications.notices.store.audiences import (
     was_addressed,
 )
 from services.notifications.notices.store.muting import is_not_muted
-from services.notifications.notices.store.responses import owes_reply
+from services.notifications.notices.store.responses import (
+    ANSWER_AGAIN_COUNT,
+    REPLY_COUNT,
+    owes_reply,
+)
 from services.notifications.notices.store.searching import matches_search
 from services.notifications.notices.tables import notice_readings, notices
 from shared.db.base import IdText
@@ -82,6 +88,11 @@ NOTICE_IS_CORRECTED = (
 )
 """SQL column that is true if a notice delivers a circular that a correction has replaced."""
 
+
+NOTICE_IS_WITHDRAWN = (
+    exists().where(_NOTICE_OF_CIRCULAR, IS_TEXT_BLOCKED).correlate(notices).label("is_withdrawn")
+)
+"""SQL column that is true if a notice delivers a circular whose text has been blocked."""
 
 IS_LATE_CORRECTION = HAD_DEADLINE_PASSED.label("is_late_correction")
 
@@ -217,6 +228,7 @@ def _select_notice(filters: frozenset[str]) -> Select[Any]:
         *circulars.c["corrected_by", "blocked"],
         circulars.c.subcategory,
         NOTICE_IS_CORRECTED,
+        NOTICE_IS_WITHDRAWN,
         IS_LATE_CORRECTION,
         replies.c.reply,
     )
@@ -246,6 +258,7 @@ class ReceivedNotice:
     questions: tuple[ReplySlipQuestion, ...] | None
     corrected_by: str | None
     reply: Reply | None
+    is_reply_owed: bool
     read_at: datetime | None
     acknowledged_at: datetime | None
 
@@ -282,6 +295,14 @@ async def get_received(db: Reader, notice_id: str, actor: Actor) -> ReceivedNoti
     return from_row(ReceivedNotice, await get_notice(db, notice_id, actor))
 
 
+# A correction is also addressed to the named members that have left since the original.
+_ADDRESSED = case(
+    (
+        and_(circulars.c.issued_at.is_not(None), circulars.c.member_ids != []),
+        func.cardinality(circulars.c.member_ids),
+    ),
+    else_=CIRCULAR_ADDRESSEE_COUNT,
+)
 _ACKNOWLEDGED = (
     select(func.count(notice_readings.c.acknowledged_at))
     .where(notice_readings.c.notice_id == notices.c.id)
@@ -317,8 +338,8 @@ def select_circulars(filters: frozenset[str], *, counts: bool = False) -> Select
     Each name in ``filters`` adds a condition from ``_CIRCULAR_FILTERS`` with its own bind parameters. ``reader``
     restricts the result to what a unit may see: the issued circulars that apply to it.
     ``addressee`` restricts it to the circulars that the unit received. List queries also return the deadline of
-    the circular's notice and, without ``reader``, whether a reminder was sent today. ``counts`` adds the addressee and
-    acknowledgement counts, which read all addressees of each circular.
+    the circular's notice and, without ``reader``, whether a reminder was sent today. ``counts`` adds the addressee,
+    acknowledgement and reply counts, which read all addressees of each circular.
     """
     statement = select(circulars).where(*(_CIRCULAR_FILTERS[name] for name in sorted(filters)))
 
@@ -328,7 +349,10 @@ def select_circulars(filters: frozenset[str], *, counts: bool = False) -> Select
         statement = statement.add_columns(REMINDED_TODAY.label("reminded_today"))
     if counts:
         statement = statement.add_columns(
-            CIRCULAR_ADDRESSEE_COUNT.label("addressed"), _ACKNOWLEDGED.label("acknowledged")
+            _ADDRESSED.label("addressed"),
+            _ACKNOWLEDGED.label("acknowledged"),
+            REPLY_COUNT.label("replied"),
+            ANSWER_AGAIN_COUNT.label("answer_again"),
         ).outerjoin(notices, _NOTICE_OF_CIRCULAR)
 
     issued_or_created_at = func.coalesce(circulars.c.issued_at, circulars.c.created_at)

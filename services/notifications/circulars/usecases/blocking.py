@@ -4,6 +4,7 @@ Recipients are notified even if they have since changed sector or left.
 """
 
 from collections.abc import Sequence
+from dataclasses import dataclass
 from typing import Any
 
 from services.notifications.circulars.domain.blocking import (
@@ -38,10 +39,20 @@ MAX_UNITS_PER_EVENT = 3_000
 """Maximum number of units per event, so that the event still has room for reasons of the maximum length."""
 
 
-async def block_text(tx: Transaction, circular_id: str, reasons: str) -> Circular:
+@dataclass(frozen=True, slots=True)
+class _Erasure:
+    """An erased file or, without ``file_name``, the erased text, and the circulars that had it."""
+
+    file_name: str | None
+    affected: Sequence[Circular]
+
+
+async def block_text(
+    tx: Transaction, circular_id: str, reasons: str, document_ids: Sequence[str] = ()
+) -> Circular:
     """Erase the text of an issued circular and of any corrections or copies for missed members with the same text.
 
-    This requires a second officer's approval.
+    The files ``document_ids`` are erased with it. This requires a second officer's approval.
     """
     circular, editions = await _lock_for_blocking(tx, circular_id)
     check_not_blocked(circular.blocked)
@@ -73,25 +84,58 @@ async def block_text(tx: Transaction, circular_id: str, reasons: str) -> Circula
         await blocking.erase_text(tx, edition.id, placeholder=edition.content.body)
         await erase_slip(tx, edition.id)
 
-    await _finish_blocking(tx, circular, affected, reasons, file_name=None)
+    files = await _erase_files(tx, circular, editions, document_ids, reasons)
+    await _finish_blocking(tx, circular, [_Erasure(None, affected), *files], reasons)
     return circular
 
 
 async def block_document(
-    tx: Transaction, circular_id: str, document_id: str, reasons: str
+    tx: Transaction, circular_id: str, document_id: str, reasons: str, more_ids: Sequence[str] = ()
 ) -> Circular:
     """Erase a file of an issued circular, also from its corrections and its copies for missed members.
 
-    This requires a second officer's approval.
+    The files ``more_ids`` are erased with it. This requires a second officer's approval.
     """
     circular, editions = await _lock_for_blocking(tx, circular_id)
     check_not_blocked(circular.blocked, document_id)
-    file = await CIRCULAR_FILES.get(tx, document_id, circular_id=circular_id)
 
+    files = await _erase_files(tx, circular, editions, [document_id, *more_ids], reasons)
+    await _finish_blocking(tx, circular, files, reasons)
+    return circular
+
+
+async def _erase_files(
+    tx: Transaction,
+    circular: Circular,
+    editions: Sequence[Circular],
+    document_ids: Sequence[str],
+    reasons: str,
+) -> list[_Erasure]:
+    """Erase files of a circular from all its ``editions``.
+
+    A file that is gone already is only named, so that a waiting request can still be approved.
+    """
+    erasures = []
+    for document_id in dict.fromkeys(document_ids):
+        gone = {block.document_id: block.file_name for block in circular.blocked}
+        if document_id in gone:
+            erasures.append(_Erasure(gone[document_id], affected=()))
+        else:
+            file = await CIRCULAR_FILES.get(tx, document_id, circular_id=circular.id)
+            erasures.append(
+                _Erasure(file.title, await _erase_copies(tx, editions, file.sha256, reasons))
+            )
+    return erasures
+
+
+async def _erase_copies(
+    tx: Transaction, editions: Sequence[Circular], sha256: str, reasons: str
+) -> list[Circular]:
+    """Erase the files with this hash, and return the editions that had one."""
     affected = {}
     for edition in editions:
         for document in await circulars.documents_of(tx, edition.id):
-            if document.sha256 == file.sha256:
+            if document.sha256 == sha256:
                 await CIRCULAR_FILES.delete(tx, document.id)
                 block = BlockingRecord(
                     document_id=document.id,
@@ -102,9 +146,7 @@ async def block_document(
                 )
                 edition.record_block(block)
                 affected[edition.id] = edition
-
-    await _finish_blocking(tx, circular, list(affected.values()), reasons, file_name=file.title)
-    return circular
+    return list(affected.values())
 
 
 async def read_circular(db: Reader, circular_id: str, actor: Actor) -> Circular:
@@ -137,45 +179,55 @@ async def _lock_for_blocking(tx: Transaction, circular_id: str) -> tuple[Circula
 
 
 async def _finish_blocking(
-    tx: Transaction,
-    circular: Circular,
-    affected: Sequence[Circular],
-    reasons: str,
-    file_name: str | None,
+    tx: Transaction, circular: Circular, erasures: Sequence[_Erasure], reasons: str
 ) -> None:
-    """Save the circulars whose text or file was erased, notify each recipient once, and require approval.
+    """Save the circulars whose text or files were erased, notify the recipients, and require approval.
 
-    ``file_name`` is None if the text was erased. The approval request does not include the erased content, because the
-    request is retained.
+    The first erasure gives the request its title. The request does not include the erased content, because it is
+    retained.
     """
-    for edition in affected:
+    affected = {edition.id: edition for erasure in erasures for edition in erasure.affected}
+    for edition in affected.values():
         await circulars.save_circular(tx, edition)
+    for erasure in erasures:
+        await _notify_of_erasure(tx, circular, erasure, reasons)
 
-    issued = [edition for edition in affected if edition.issued_at]
-    for cited_circular, members in await _group_recipients(tx, circular, issued):
-        for batch in batch_units(sorted(members), MAX_UNITS_PER_EVENT):
-            await tx.publish(
-                CircularBlocked(
-                    **_event_fields(cited_circular),
-                    file_name=file_name,
-                    reasons=reasons,
-                    members=batch,
-                )
-            )
-
-    changes = []
-    for edition in issued:
+    first, *others = erasures
+    changes = [
+        RequestedChange(
+            Text("一并撤回的附件", "Attachment withdrawn with it"), None, erasure.file_name
+        )
+        for erasure in others
+    ]
+    for edition in (edition for edition in affected.values() if edition.issued_at):
         notice = await blocking.notice_about(tx, edition.id)
         name = f"{notice.number or civil_day(notice.issued_at, tx.zone)} {notice.title.zh}"
         changes.append(RequestedChange(Text("所涉通知", "Circulars affected"), None, name))
 
     question = ApprovalQuestion(
-        title=_approval_title(circular, file_name),
+        title=_approval_title(circular, first.file_name),
         changes=tuple(changes),
         roles=frozenset({Role.SECRETARY, Role.REGISTRAR}),
     )
     # If approval is required and still missing, the route rolls back the erasure and stores the request.
     await require_approval(tx, question)
+
+
+async def _notify_of_erasure(
+    tx: Transaction, circular: Circular, erasure: _Erasure, reasons: str
+) -> None:
+    """Notify each recipient of an erased text or file once."""
+    issued = [edition for edition in erasure.affected if edition.issued_at]
+    for cited_circular, members in await _group_recipients(tx, circular, issued):
+        for batch in batch_units(sorted(members), MAX_UNITS_PER_EVENT):
+            await tx.publish(
+                CircularBlocked(
+                    **_event_fields(cited_circular),
+                    file_name=erasure.file_name,
+                    reasons=reasons,
+                    members=batch,
+                )
+            )
 
 
 def _approval_title(circular: Circular, file_name: str | None) -> Text:

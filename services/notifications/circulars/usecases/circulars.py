@@ -1,10 +1,12 @@
 """Use cases that draft, schedule, issue and correct circulars, and send acknowledgement reminders."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from dataclasses import replace
 from datetime import date, datetime
+from functools import partial
 from math import ceil
 
+from services.notifications.circulars.domain.carried_replies import Rewording
 from services.notifications.circulars.domain.circular import (
     Circular,
     CircularContent,
@@ -23,20 +25,29 @@ from services.notifications.circulars.errors import (
 )
 from services.notifications.circulars.store import circulars, visibility
 from services.notifications.circulars.store.addressees import (
-    outstanding_units,
+    Acknowledgements,
+    units_with_status,
 )
 from services.notifications.circulars.store.circulars import copy_documents, documents_of
 from services.notifications.circulars.store.replies import find_issued_slip
 from services.notifications.circulars.store.visibility import AwaitedAcknowledgement
 from services.notifications.circulars.tables import CIRCULAR_FILES
 from services.notifications.circulars.usecases.blocking import notify_of_correction
-from services.notifications.circulars.usecases.replies import carry_over_replies
+from services.notifications.circulars.usecases.replies import (
+    carry_over_replies,
+    count_answering_again,
+)
 from services.notifications.delivery.usecases.issuing import issue_notice
 from services.notifications.notices.domain.notice import RosterAtIssue
 from services.notifications.notices.domain.numbering import CIRCULARS
 from services.notifications.notices.store import notices
 from shared.contracts.base import batch_units
-from shared.contracts.notifications import AcknowledgementDue, CircularNotSentToAll, FormerUnit
+from shared.contracts.notifications import (
+    AcknowledgementDue,
+    CircularNotSentToAll,
+    FormerUnit,
+    ReplyOnFile,
+)
 from shared.db.files import StoredFile, Upload
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, Subject, subject_of
@@ -81,11 +92,13 @@ async def edit_circular(
     subcategory: CircularSubcategory | None = None,
     *,
     keep_subcategory: bool = True,
+    rewordings: Sequence[Rewording] | None = None,
 ) -> Circular:
     """Replace the content of a draft circular.
 
     ``slip`` is the new reply slip text. An empty string removes the reply slip, and None leaves it unchanged.
     With ``keep_subcategory``, ``subcategory`` is ignored and the current one stays, unless the category changes.
+    ``rewordings`` replaces a correction's decisions on reworded questions, and None leaves them unchanged.
     """
     circular = await _lock_expected(tx, circular_id, expected)
     await _check_sector(tx, content)
@@ -94,6 +107,8 @@ async def edit_circular(
     circular.set_reply_slip(circular.reply_slip if slip is None else slip)
     if not keep_subcategory:
         circular.set_subcategory(subcategory)
+    if rewordings is not None:
+        circular.set_rewordings(rewordings, await find_issued_slip(tx, circular.corrects))
 
     await circulars.save_circular(tx, circular)
     return circular
@@ -106,19 +121,26 @@ async def preview_circular(db: Reader, circular_id: str, on: date | None = None)
     """
     reach = await visibility.get_reach(db, circular_id)
     original_id = reach.circular.corrects
+    corrected = await find_issued_slip(db, original_id)
 
     preview = reach.circular.preview(
         register_version=reach.watermark,
         reach=reach.addressed,
         rulebook=await rulebook_in_force(db),
         today=on or reach.today,
-        # For a correction: the reply form of the circular that it corrects.
-        corrected=await find_issued_slip(db, original_id),
+        corrected=corrected,
         original=await visibility.get_any_circular(db, original_id) if original_id else None,
     )
 
+    changes = reach.circular.slip_changes(corrected)
     titles = [document.title for document in await documents_of(db, circular_id)]
-    return replace(preview, body=with_documents(preview.body, titles), by_post=reach.by_post)
+    return replace(
+        preview,
+        body=with_documents(preview.body, titles),
+        by_post=reach.by_post,
+        answer_again=await count_answering_again(db, reach.circular, changes),
+        rewordings=changes.changed,
+    )
 
 
 async def schedule_circular(
@@ -340,8 +362,23 @@ async def remind_of_circular(
 async def publish_reminders(
     tx: Transaction, circular: Circular, awaited: AwaitedAcknowledgement
 ) -> None:
-    """Publish ``AcknowledgementDue`` events for the members that have not acknowledged the circular."""
-    units = await outstanding_units(tx, circular.content.audience.kind, awaited.notice_id)
+    """Publish ``AcknowledgementDue`` events for the members that have not acknowledged the circular.
+
+    Members that replied before a correction get events of their own, which say what is left to do.
+    """
+    with_status = partial(units_with_status, tx, circular.content.audience.kind, awaited.notice_id)
+    outstanding = await with_status(Acknowledgements.OUTSTANDING)
+    unanswered = outstanding
+    answer_again = set[str]()
+    if circular.corrects and circular.reply_slip:
+        unanswered = await with_status(Acknowledgements.UNANSWERED)
+        answer_again = await with_status(Acknowledgements.ANSWER_AGAIN)
+
+    groups: dict[ReplyOnFile | None, set[str]] = {
+        None: unanswered,
+        "incomplete": answer_again,
+        "complete": outstanding - unanswered - answer_again,
+    }
     await tx.publish(
         *(
             AcknowledgementDue(
@@ -349,8 +386,10 @@ async def publish_reminders(
                 circular_number=circular.number,
                 acknowledge_by=awaited.due_on,
                 members=batch,
+                reply_on_file=reply_on_file,
             )
-            for batch in batch_units(units)
+            for reply_on_file, units in groups.items()
+            for batch in batch_units(sorted(units))
         )
     )
 
@@ -384,6 +423,8 @@ async def _issue(tx: Transaction, circular: Circular, by: Subject | None) -> Non
         number = (await notices.lock_number(tx, CIRCULARS)).next()
         await notices.save_number(tx, number)
 
+    corrected = await find_issued_slip(tx, circular.corrects)
+    changes = circular.slip_changes(corrected)
     notice = circular.issue(
         new_id("ntc"),
         number,
@@ -392,7 +433,7 @@ async def _issue(tx: Transaction, circular: Circular, by: Subject | None) -> Non
         rulebook=await rulebook_in_force(tx),
         now=tx.now,
         today=tx.today,
-        corrected=await find_issued_slip(tx, circular.corrects),
+        corrected=corrected,
         original=original,
     )
     await circulars.save_circular(tx, circular)
@@ -401,7 +442,7 @@ async def _issue(tx: Transaction, circular: Circular, by: Subject | None) -> Non
     await issue_notice(tx, replace(notice, body=with_documents(notice.body, titles)))
 
     if original:
-        await carry_over_replies(tx, original.id, notice)
+        await carry_over_replies(tx, original.id, notice, changes)
         original.record_correction_issued(tx.now)
         await circulars.save_circular(tx, original)
         await notify_of_correction(tx, original, notice, circular.content.mistake)

@@ -1,13 +1,14 @@
 """Use cases for answering a circular's reply slip, by a member or by the secretary on its behalf."""
 
 import asyncio
-from collections.abc import Sequence
+from collections.abc import Sequence, Set
 from datetime import datetime
 
+from services.notifications.circulars.domain.carried_replies import CarriedReply, SlipChanges
+from services.notifications.circulars.domain.circular import Circular
 from services.notifications.circulars.domain.reply import (
     SubmittedAnswers,
     build_reply,
-    can_keep_replies,
     check_accepts_reply,
     check_can_add_file,
     is_reply_locked,
@@ -18,7 +19,7 @@ from services.notifications.circulars.tables import REPLY_FILES
 from services.notifications.notices.domain.notice import Notice
 from services.notifications.notices.store import notices
 from shared.db.files import StoredFile, Upload
-from shared.db.transaction import Transaction
+from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, subject_of
 from shared.kernel.versions import Outdated
 
@@ -38,10 +39,13 @@ async def submit_reply(
     """
     notice = await _notice_open_for_reply(tx, notice_id, actor, unit)
     receipt = await notices.lock_reading(tx, notice_id, notice.member_id)
-    if seen and await replies.answered_at(tx, notice_id, notice.member_id) not in seen:
+    earlier = await replies.find_reply(tx, notice_id, notice.member_id)
+    if seen and (earlier.answered_at if earlier else None) not in seen:
         raise Outdated
 
-    files = await replies.files_of(tx, notice_id, notice.member_id)
+    # The files of a carried reply are stored with the original.
+    uploaded = await replies.files_of(tx, notice_id, notice.member_id)
+    files = list(dict.fromkeys((*(earlier.files if earlier else ()), *uploaded)))
     reply = await asyncio.to_thread(
         build_reply, notice.questions or (), given, files, tx.now, by_office=unit is not None
     )
@@ -78,7 +82,7 @@ async def _notice_open_for_reply(
 ) -> ReceivedNotice:
     """Lock a notice's circular and return the notice, or raise an error if it accepts no reply.
 
-    After the deadline, a member can still send a first reply, but not change one. The secretary can do both on its
+    After the deadline, a member can still send a reply that it owes, but not change one. The secretary can do both on its
     behalf, and passes the member's id as ``unit``.
     """
     await replies.share_lock_circular(tx, notice_id)
@@ -87,20 +91,48 @@ async def _notice_open_for_reply(
     else:
         notice = await visibility.get_circular_notice(tx, notice_id, unit)
 
-    is_locked = unit is None and is_reply_locked(notice.reply, notice.acknowledge_by, tx.today)
+    has_replied = notice.reply is not None and not notice.is_reply_owed
+    is_locked = unit is None and is_reply_locked(
+        notice.acknowledge_by, tx.today, has_replied=has_replied
+    )
     check_accepts_reply(notice.questions, notice.corrected_by, fixed=is_locked)
     return notice
 
 
-async def carry_over_replies(tx: Transaction, corrected_id: str, correction: Notice) -> None:
-    """Move the replies to a circular to its correction, if both have the same questions.
+async def carry_over_replies(
+    tx: Transaction, corrected_id: str, correction: Notice, changes: SlipChanges
+) -> None:
+    """Copy the replies to a circular to its correction, as far as they answer its questions.
 
-    The correction's addressees then only need to confirm or change their replies.
+    The correction's addressees then confirm or change their replies. The original replies stay as they are.
     """
-    if correction.questions is None:
-        return
+    if correction.questions:
+        addressees = await blocking.recipient_ids(tx, correction)
+        carried = await _carried_replies(tx, corrected_id, changes, addressees)
+        await replies.add_carried_replies(tx, correction.id, carried)
 
-    corrected = await blocking.notice_about(tx, corrected_id)
-    if can_keep_replies(corrected.questions or (), correction.questions):
-        units = await blocking.recipient_ids(tx, correction)
-        await replies.move_replies(tx, corrected.id, correction.id, units)
+
+async def count_answering_again(db: Reader, correction: Circular, changes: SlipChanges) -> int:
+    """Count the members that have replied to the original, and would have to answer again if this were issued now."""
+    if not (correction.corrects and correction.reply_slip):
+        return 0
+
+    members = await replies.members_reached(db, correction.id, correction.content.audience.kind)
+    carried = await _carried_replies(db, correction.corrects, changes, members)
+    return sum(remains.must_answer_again for remains in carried.values())
+
+
+async def _carried_replies(
+    db: Reader, corrected_id: str, changes: SlipChanges, member_ids: Set[str]
+) -> dict[str, CarriedReply]:
+    """Return what remains of these members' replies under a correction."""
+    earlier = await replies.replies_to_circular(db, corrected_id)
+
+    def carry_all() -> dict[str, CarriedReply]:
+        return {
+            member_id: changes.carry(saved.reply, was_incomplete=saved.must_answer_again)
+            for member_id, saved in earlier.items()
+            if saved.reply and member_id in member_ids
+        }
+
+    return await asyncio.to_thread(carry_all)

@@ -106,7 +106,9 @@ async def list_addressees(
     """
     notice = await addressees.get_issued_notice(ctx.db, notice_id, OPEN_TYPES, with_counts=True)
     page = await _addressees_page(ctx.db, notice, pager, search, status)
-    return AddresseesOut.page(notice, page, ctx.url)
+    return AddresseesOut.page(
+        notice, page, ctx.url, unanswered=notice.outstanding - notice.outstanding_replies
+    )
 
 
 @router.get("/{notice_id}/receipts", summary="List a notice's addressees without counting them")
@@ -118,8 +120,8 @@ async def list_receipts(
     search: CurrentSearch,
     status: AddresseeStatus = Acknowledgements.ALL,
 ) -> ReceiptsOut:
-    """Returns the same as `GET /v1/notices/{notice_id}/addressees`, but without the counts `addressed`, `acknowledged`
-    and `outstanding`. This is faster if there are many members.
+    """Returns the same as `GET /v1/notices/{notice_id}/addressees`, but without the counts. This is faster if there are
+    many members.
     """
     notice = await addressees.get_issued_notice(ctx.db, notice_id, OPEN_TYPES)
     page = await _addressees_page(ctx.db, notice, pager, search, status)

@@ -1,12 +1,16 @@
 """Routes to fill in a circular's reply slip, and for the secretary to read and record replies."""
 
+from collections.abc import Awaitable, Callable
+from functools import partial
 from typing import Annotated
 
 from fastapi import APIRouter, Depends, Query, Request, Response
+from fastapi.exceptions import RequestValidationError
 
 from services.notifications.association.domain import MAX_UPLOAD_BYTES
 from services.notifications.circulars.api import DocumentId
 from services.notifications.circulars.domain.file_names import ReplyFileNames
+from services.notifications.circulars.domain.reply import SubmittedAnswers
 from services.notifications.circulars.errors import (
     NoReplyAsked,
     ReplyFixed,
@@ -25,6 +29,7 @@ from services.notifications.circulars.schemas.replies import (
 from services.notifications.circulars.schemas.totals import ReplyTotalsOut
 from services.notifications.circulars.store import addressees, visibility
 from services.notifications.circulars.store.replies import count_replies
+from services.notifications.circulars.store.visibility import ReceivedNotice
 from services.notifications.circulars.tables import REPLY_FILES
 from services.notifications.circulars.usecases import replies
 from services.notifications.context import CurrentContext
@@ -40,12 +45,14 @@ from shared.http.app_state import service_state
 from shared.http.bodies.reading import LARGE_JSON, BodyRule, CurrentUpload
 from shared.http.declarations import declares
 from shared.http.dependencies import id_path
+from shared.http.errors.problems import KnownKey
 from shared.http.lists.paging import CurrentPager
 from shared.http.responses.archives import ZIP_RESPONSE, ArchiveEntry, download_archive
 from shared.http.responses.files import FILE_BODY, FILE_RESPONSE, download
 from shared.http.route import ServiceRoute
 from shared.http.strict import SingleLine
 from shared.kernel.actor import Role, Scope
+from shared.kernel.errors import NotFound
 from shared.kernel.versions import Outdated
 
 SECRETARY = role(Role.SECRETARY)
@@ -56,6 +63,26 @@ router = APIRouter(prefix="/v1", tags=["Reply slips"], route_class=ServiceRoute)
 
 MemberId = Annotated[str, id_path("mem")]
 FileName = Annotated[SingleLine, Query(description="The name of the file, with its extension.")]
+
+
+async def _validated(
+    body: SendReply, read_notice: Callable[[], Awaitable[ReceivedNotice]]
+) -> SubmittedAnswers:
+    """Return the validated answers. An error points to its question, if the notice has that question."""
+    try:
+        return await body.validated()
+    except RequestValidationError as invalid:
+        try:
+            questions = (await read_notice()).questions or ()
+        except NotFound:
+            questions = ()
+
+        known = {question.text: KnownKey(question.text) for question in questions}
+        errors = [
+            {**error, "loc": [known.get(segment, segment) for segment in error["loc"]]}
+            for error in invalid.errors()
+        ]
+        raise RequestValidationError(errors, body=invalid.body) from None
 
 
 @router.put(
@@ -70,10 +97,11 @@ async def reply_to_notice(notice_id: NoticeId, body: SendReply, ctx: CurrentCont
     """Saves your unit's answers to the notice's `questions` and acknowledges the notice. Only the first question is
     mandatory.
 
-    The reply can be replaced until the deadline, and a first reply is accepted even after it. Only the unit and the
-    secretary can read the reply.
+    The reply can be replaced until the deadline, and is accepted even after it while `is_reply_owed` is true. Only the
+    unit and the secretary can read the reply.
     """
-    await replies.submit_reply(ctx.tx, notice_id, await body.validated(), ctx.actor, seen=body.seen)
+    given = await _validated(body, partial(visibility.get_received, ctx.tx, notice_id, ctx.actor))
+    await replies.submit_reply(ctx.tx, notice_id, given, ctx.actor, seen=body.seen)
     return NoticeOut.of(await visibility.get_notice(ctx.tx, notice_id, ctx.actor), ctx.url)
 
 
@@ -159,7 +187,7 @@ async def list_replies(
 @declares(RosterNotReady)
 async def read_reply_totals(notice_id: NoticeId, ctx: CurrentContext) -> ReplyTotalsOut:
     """Returns the number of replies, of people listed and of attached files, how often each option was chosen, and the
-    sum for each question that asks for a number.
+    sum for each question that asks for a whole or decimal number.
 
     To count the attendees of a meeting, use `by_first_answer`: a member that declines may leave names in its reply.
     """
@@ -227,7 +255,9 @@ async def enter_reply(
     await replies.submit_reply(
         ctx.tx,
         notice_id,
-        given=await body.validated(),
+        given=await _validated(
+            body, partial(visibility.get_circular_notice, ctx.tx, notice_id, member_id)
+        ),
         actor=ctx.actor,
         unit=member_id,
         seen=body.seen,

@@ -1,6 +1,6 @@
 """SQL conditions for what a member still owes for a notice: an acknowledgement, or a reply."""
 
-from sqlalchemy import ColumnElement, and_, bindparam, case, exists, false, or_
+from sqlalchemy import ColumnElement, and_, bindparam, case, exists, false, func, or_, select
 
 from services.notifications.circulars.tables import replies
 from services.notifications.notices.store.audiences import is_obliged
@@ -20,7 +20,9 @@ def is_outstanding(member_id: ColumnElement[str]) -> ColumnElement[bool]:
         notice_readings.c.acknowledged_at.is_not(None),
     )
     has_replied = exists().where(
-        replies.c.notice_id == bindparam("id"), replies.c.member_id == member_id
+        replies.c.notice_id == bindparam("id"),
+        replies.c.member_id == member_id,
+        ~replies.c.must_answer_again,
     )
 
     is_done = and_(
@@ -35,10 +37,35 @@ def is_outstanding(member_id: ColumnElement[str]) -> ColumnElement[bool]:
 def owes_reply(member_id: ColumnElement[str]) -> ColumnElement[bool]:
     """Build a SQL condition that is true for the rows of ``notices`` whose reply slip the member has yet to fill in."""
     has_replied = exists().where(
-        replies.c.notice_id == notices.c.id, replies.c.member_id == member_id
+        replies.c.notice_id == notices.c.id,
+        replies.c.member_id == member_id,
+        ~replies.c.must_answer_again,
     )
     return and_(
         notices.c.questions.is_not(None),
         ~has_replied.correlate_except(replies),
         is_obliged(member_id),
     )
+
+
+_reply = replies.alias("counted")
+REPLY_COUNT = select(func.count()).where(_reply.c.notice_id == notices.c.id).scalar_subquery()
+"""SQL expression for the number of replies to a ``notices`` row."""
+
+ANSWER_AGAIN_COUNT = (
+    select(func.count())
+    .where(
+        _reply.c.notice_id == notices.c.id,
+        _reply.c.must_answer_again,
+        is_obliged(_reply.c.member_id),
+    )
+    .scalar_subquery()
+)
+"""SQL expression for how many of them must be given again."""
+
+OUTSTANDING_REPLY_COUNT = (
+    select(func.count())
+    .where(_reply.c.notice_id == bindparam("id"), is_outstanding(_reply.c.member_id))
+    .scalar_subquery()
+)
+"""SQL expression for how many replies to the notice ``id`` are carried over, and must be confirmed or given again."""

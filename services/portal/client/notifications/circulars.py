@@ -85,10 +85,7 @@ class Circular(IssuedCircular, Record):
     created_at: datetime
     updated_at: datetime
     due_on_as_issued: date | None = None
-
-    @property
-    def is_text_withdrawn(self) -> bool:
-        return any(block.file_name is None for block in self.blocked)
+    is_withdrawn: bool
 
 
 class ListedCircular(Circular):
@@ -97,12 +94,32 @@ class ListedCircular(Circular):
     addressed: int | None
     acknowledged: int | None
     due_on: date | None
+    replied: int | None
+    answer_again: int | None
+
+    @property
+    def answered(self) -> int:
+        """The number of replies, or of acknowledgements if there is no reply form."""
+        return (self.replied if self.reply_slip else self.acknowledged) or 0
+
+
+class Rewording(Model):
+    """A question of a corrected circular, or one of its options, whose text the correction does not have.
+
+    ``new_text`` is the one of the ``candidates`` that means the same. Without it, members are asked again.
+    """
+
+    question: str
+    option: str | None
+    candidates: list[str]
+    new_text: str | None
+    is_decided: bool
 
 
 class Preview(Model):
     """What members would get if the circular were sent now. ``reach`` is their number.
 
-    ``by_post`` counts those that need a letter.
+    ``by_post`` counts those that need a letter, and ``answer_again`` those whose earlier reply is not enough.
     """
 
     title: Text
@@ -111,6 +128,12 @@ class Preview(Model):
     reach: int
     by_post: int
     questions: list[ReplyFormQuestion]
+    answer_again: int
+    rewordings: list[Rewording]
+
+    @property
+    def has_undecided_rewordings(self) -> bool:
+        return not all(rewording.is_decided for rewording in self.rewordings)
 
 
 class Document(Model):
@@ -137,6 +160,13 @@ class AudienceInput(Input):
     members: Sequence[str] = ()
 
 
+class SameMeaningInput(Input):
+    """The new text for each old one, or None to ask again. ``options`` are grouped by the old text of their question."""
+
+    questions: dict[str, str | None]
+    options: dict[str, dict[str, str | None]]
+
+
 class DraftInput(Input):
     category: str
     subcategory: str | None
@@ -147,6 +177,7 @@ class DraftInput(Input):
     acknowledge_by: date | None
     reply_slip: str | None
     mistake: str | None
+    same_meaning: SameMeaningInput | None = None
 
 
 class CircularsApi(Endpoints):
@@ -210,8 +241,9 @@ class CircularsApi(Endpoints):
         body = non_empty_fields(mistake=mistake)
         return await self._send("POST", Circular, "circulars", id, "correction", body=body)
 
-    async def block_text(self, id: str, reasons: str) -> None:
-        await self._request("POST", "circulars", id, "blocking", body={"reasons": reasons})
+    async def block_text(self, id: str, reasons: str, document_ids: Sequence[str]) -> None:
+        body = {"reasons": reasons, "document_ids": document_ids}
+        await self._request("POST", "circulars", id, "blocking", body=body)
 
     async def documents(self, id: str) -> Items[Document]:
         return await self._get(Items[Document], "circulars", id, "documents")

@@ -33,10 +33,11 @@ class MessageHeading(Record):
     issued_at: datetime
     read_at: datetime | None
     acknowledged_at: datetime | None
-    is_reply_owed: bool
-    is_late_correction: bool
     step: str | None = None
     is_corrected: bool = False
+    is_withdrawn: bool = False
+    is_reply_owed: bool = False
+    is_late_correction: bool = False
 
     @property
     def is_unread(self) -> bool:

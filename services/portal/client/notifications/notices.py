@@ -36,6 +36,7 @@ class SentNotice(Model):
     acknowledge_by: Deadline | None
     issued_at: datetime
     is_corrected: bool = False
+    is_withdrawn: bool = False
 
 
 class Addressee(Named):
@@ -55,6 +56,7 @@ class MemberReceipt(Model):
     title: Text
     issued_at: datetime
     is_corrected: bool
+    is_withdrawn: bool
     email_at: datetime | None
     webhook_at: datetime | None
     read_at: datetime | None
@@ -62,6 +64,7 @@ class MemberReceipt(Model):
     email_failure: str | None
     replied_at: datetime | None
     replied_by_office: bool
+    must_answer_again: bool
     is_outstanding: bool
 
 
@@ -79,6 +82,7 @@ class DeliveryRecord(Receipts):
     addressed: int
     acknowledged: int
     outstanding: int
+    unanswered: int
 
 
 class Reply(Model):
@@ -91,12 +95,14 @@ class Reply(Model):
 class MemberReply(Named):
     """An addressee with its reply, if any.
 
-    A reply ``is_outstanding`` if it was carried over to a correction and has not been confirmed.
+    A reply ``is_outstanding`` if it was carried over to a correction and has not been confirmed. With
+    ``must_answer_again``, confirming it is not enough.
     """
 
     member_id: str
     has_left: bool
     is_outstanding: bool
+    must_answer_again: bool
     reply: Reply | None
 
 
@@ -116,6 +122,7 @@ class OptionCount(Model):
 class QuestionTotal(Model):
     text: str
     sum: int | None
+    decimal_sum: str | None
     options: list[OptionCount]
 
 
@@ -135,6 +142,8 @@ class OptionTotals(Totals):
 class ReplyTotals(Totals):
     addressed: int
     outstanding: int
+    unanswered: int
+    answer_again: int
     by_first_answer: list[OptionTotals]
 
 
@@ -150,12 +159,15 @@ class PostalContact(Model):
     others: list[CustomColumn]
 
 
-class MemberWithoutEmail(Named):
-    """A member that needs a letter. ``email_failure`` says why, and comes from the delivery record."""
-
+class PostalRecipient(Named):
     id: str
     extras: PostalContact | None
-    email_failure: str | None = None
+
+
+class MemberWithoutEmail(PostalRecipient):
+    """A member that needs a letter. ``email_failure`` says why, and comes from the delivery record."""
+
+    email_failure: str | None
 
 
 class MissedMember(Named):
@@ -292,5 +304,5 @@ class NoticesApi(Endpoints):
     async def phone_contacts(self, ids: Sequence[str]) -> Items[PhoneContact]:
         return await self._get(Items[PhoneContact], "register", "phone-contacts", id=ids)
 
-    async def postal_contacts(self, ids: Sequence[str]) -> Listing[MemberWithoutEmail]:
-        return await self._get(Listing[MemberWithoutEmail], "members", id=ids, limit=MAX_PAGE_SIZE)
+    async def postal_contacts(self, ids: Sequence[str]) -> Listing[PostalRecipient]:
+        return await self._get(Listing[PostalRecipient], "members", id=ids, limit=MAX_PAGE_SIZE)

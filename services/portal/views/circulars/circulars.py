@@ -20,7 +20,7 @@ from services.portal.views.circulars.reading import mark_as_opened
 from services.portal.views.circulars.recipients import members_with
 from services.portal.views.documents.circulars import papers_of, read_reply_request
 from services.portal.views.documents.numbers import circular_number_field, suggested_document_number
-from services.portal.web.fields import DateTimeField, HiddenField, TextAreaField
+from services.portal.web.fields import CheckboxesField, DateTimeField, HiddenField, TextAreaField
 from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _l, pgettext
 from services.portal.web.page import CurrentPage, Page
@@ -60,7 +60,8 @@ ACTIONS = {
     "reminder": ActionTexts(
         _l("Send a reminder"),
         _l(
-            "Members that have not replied get a reminder. You can send one a day. It cannot be recalled."
+            "Members that have not replied, or have not confirmed a correction, get a reminder. You can send one a "
+            "day. It cannot be recalled."
         ),
         _l("The reminder has been sent."),
     ),
@@ -78,7 +79,7 @@ ACTIONS = {
         _l(
             "For a text that was sent by mistake. It stays readable until another secretary or a registrar approves. "
             "Then the text, the reply form and all replies are erased for good, also in corrections with the same "
-            "text. The title and attachments remain. E-mails and messages already delivered cannot be recalled."
+            "text. The title remains. E-mails and messages already delivered cannot be recalled."
         ),
         _l("The text has been withdrawn."),
         button=_l("Submit for approval"),
@@ -145,6 +146,14 @@ class CircularBlockingForm(Form):
     )
 
 
+class TextBlockingForm(CircularBlockingForm):
+    document_ids = CheckboxesField(
+        _l("Withdraw these attachments too"),
+        _l("Recipients can still download those that you do not tick."),
+        required=False,
+    )
+
+
 @router.get("")
 async def circular_list(
     page: CurrentPage,
@@ -206,7 +215,7 @@ async def circular_page(
         notice.id,
         slip=circular.reply_slip,
         cursor=cursor,
-        outstanding=status == "outstanding",
+        status=status,
         q=q.strip(),
     )
     by_post = await page.api.notices.receipts(notice.id, by_post=True, limit=1)
@@ -354,11 +363,16 @@ async def correct_circular(page: CurrentPage, id: str) -> Response:
 
 @router.api_route("/{id}/blocking", methods=FORM)
 async def withdraw_text(page: CurrentPage, id: str) -> Response:
-    circular = await page.api.circulars.get(id)
-    form = await page.form(CircularBlockingForm, circular, "blocking")
+    circular, documents = await asyncio.gather(
+        page.api.circulars.get(id), page.api.circulars.documents(id)
+    )
+    form = await page.form(TextBlockingForm, circular, "blocking")
+    form.document_ids.choices = {document.id: document.title for document in documents.items}
+    form.document_ids.is_omitted = not documents.items
+
     if await form.is_valid():
         with form.sending() as api:
-            await api.circulars.block_text(id, form.reasons.value)
+            await api.circulars.block_text(id, form.reasons.value, form.document_ids.value)
             return page.redirect(f"circulars/{id}", ACTIONS["blocking"].done)
 
     return await _render_form(page, form, "blocking", circular)

@@ -58,7 +58,8 @@ ANSWER_TYPES = {
     "text": _lp("answer type", "Text"),
     "choice": _lp("answer type", "Choose one option"),
     "multiple": _lp("answer type", "Choose several options"),
-    "number": _lp("answer type", "Number"),
+    "number": _lp("answer type", "Whole number"),
+    "decimal": _lp("answer type", "Decimal or negative number"),
     "file": _lp("answer type", "File upload"),
 }
 

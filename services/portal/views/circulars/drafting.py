@@ -10,7 +10,7 @@ from fastapi import APIRouter, Query, Response
 from services.portal.api import Refused
 from services.portal.client.lookups import Term
 from services.portal.client.notifications.circulars import AudienceInput, Circular, Document
-from services.portal.views.circulars.corrections import read_due_date
+from services.portal.views.circulars.corrections import draft_with, read_due_date, rewordings_form
 from services.portal.views.circulars.draft_form import (
     AUDIENCES,
     DraftForm,
@@ -35,6 +35,15 @@ NEW = ActionTexts(
     button=_l("Save and preview"),
 )
 CHANGE = ActionTexts(_l("Edit the draft"), "", _SAVED, button=_l("Save and preview"))
+REWORDINGS = ActionTexts(
+    _l("Decide on changed questions"),
+    _l(
+        "Answers to unchanged questions and options are kept. For each changed one, say whether it still means the "
+        "same. A typo does not change the meaning, but another unit, such as thousands instead of yuan, does."
+    ),
+    _SAVED,
+    button=_l("Save and preview"),
+)
 ATTACH = ActionTexts(
     _l("Attach files"),
     _l(
@@ -120,6 +129,33 @@ async def change_circular(page: CurrentPage, id: str) -> Response:
     )
 
 
+@router.api_route("/{id}/rewordings", methods=FORM)
+async def decide_rewordings(page: CurrentPage, id: str) -> Response:
+    """Ask which of a correction's reworded questions and options keep their answers."""
+    circular = await _get_draft(page, id)
+    rewordings = (await page.api.circulars.preview(id)).rewordings
+    if not rewordings:
+        return page.redirect(f"circulars/{id}")
+
+    form = await rewordings_form(page, circular, rewordings)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.circulars.change(id, draft_with(circular, form.same_meaning()))
+            return await _redirect_to_draft(page, circular, REWORDINGS.done)
+
+    return await page.render_form(form, REWORDINGS, back_to(circular))
+
+
+async def _redirect_to_draft(page: Page, circular: Circular, done: str) -> Response:
+    """Show a saved draft, or first the open decisions on the questions that it rewords."""
+    if (
+        circular.corrects
+        and (await page.api.circulars.preview(circular.id)).has_undecided_rewordings
+    ):
+        return page.redirect(f"circulars/{circular.id}/rewordings")
+    return page.redirect(f"circulars/{circular.id}", done)
+
+
 @router.api_route("/{id}/documents", methods=FORM)
 async def attach_files(page: CurrentPage, id: str) -> Response:
     circular = await _get_draft(page, id)
@@ -197,7 +233,7 @@ async def _attach(
             refused.append(_refusal_of(file, refusal))
 
     if not refused:
-        return page.redirect(f"circulars/{circular.id}", done)
+        return await _redirect_to_draft(page, circular, done)
     form = AttachForm(page.connection, formdata=None, etag="", initial={})
     return await _render_attach_form(page, form, circular, refused)
 

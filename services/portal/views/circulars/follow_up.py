@@ -3,6 +3,7 @@
 import asyncio
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from decimal import Decimal
 
 from services.portal.client.notifications.notices import (
     DeliveryRecord,
@@ -17,20 +18,30 @@ from services.portal.web.i18n import _
 from services.portal.web.page import Page
 
 PAGE_SIZE = 50
+TO_CALL = ("unanswered", "answer_again")
+"""The statuses of the members that are listed with their phone numbers."""
 
 
 @dataclass(frozen=True)
 class ReplyTally:
     """The counts of the members that have and have not answered a circular.
 
-    ``figures`` holds the totals of the replies, each with its label. ``files`` counts their attachments.
+    ``figures`` holds the totals of the replies, each with its label. ``files`` counts their attachments. The
+    ``outstanding`` members get reminders: the ``unanswered`` ones, and those that replied before a correction.
     """
 
     addressed: int
     answered: int
     outstanding: int
-    figures: Sequence[tuple[str, int]] = ()
+    unanswered: int
+    answer_again: int = 0
+    figures: Sequence[tuple[str, int | Decimal]] = ()
     files: int = 0
+
+    @property
+    def unconfirmed(self) -> int:
+        """The number of members that have replied, and only have to confirm the correction."""
+        return self.outstanding - self.unanswered - self.answer_again
 
 
 @dataclass(frozen=True)
@@ -44,16 +55,18 @@ class FollowUp:
 
 
 async def read_follow_up(
-    page: Page, notice_id: str, slip: str | None, cursor: str | None, *, outstanding: bool, q: str
+    page: Page, notice_id: str, slip: str | None, cursor: str | None, *, status: str, q: str
 ) -> FollowUp:
-    """Read the members that have answered, or the ``outstanding`` ones. ``slip`` is the circular's reply form.
+    """Read the members that have answered, or those with a ``status`` in ``TO_CALL``.
 
-    ``q`` searches the names of all recipients instead. The tally is always that of all members.
+    ``slip`` is the circular's reply form. ``q`` searches the names of all recipients instead. The tally is always that
+    of all members.
     """
     if q:
         return await _search(page, notice_id, slip, cursor, q)
 
     api = page.api.notices
+    outstanding = status in TO_CALL
     if slip and not outstanding:
         replies, totals = await asyncio.gather(
             api.replies(notice_id, cursor, replied=True, limit=PAGE_SIZE),
@@ -61,7 +74,7 @@ async def read_follow_up(
         )
         return FollowUp(tally_of(totals, slip), contacts={}, replies=replies)
 
-    status = "outstanding" if outstanding else "acknowledged"
+    status = status if outstanding else "acknowledged"
     if slip:
         receipts, totals = await asyncio.gather(
             api.receipts(notice_id, cursor, status=status, limit=PAGE_SIZE),
@@ -100,7 +113,10 @@ async def _search(
 
 def _tally_of_record(record: DeliveryRecord) -> ReplyTally:
     return ReplyTally(
-        addressed=record.addressed, answered=record.acknowledged, outstanding=record.outstanding
+        addressed=record.addressed,
+        answered=record.acknowledged,
+        outstanding=record.outstanding,
+        unanswered=record.unanswered,
     )
 
 
@@ -130,18 +146,20 @@ def tally_of(totals: ReplyTotals, slip: str | None) -> ReplyTally:
         addressed=totals.addressed,
         answered=totals.replied,
         outstanding=totals.outstanding,
+        unanswered=totals.unanswered,
+        answer_again=totals.answer_again,
         figures=figures,
         files=totals.files,
     )
 
 
-def _figures(totals: Totals, rows_label: str) -> Iterator[tuple[str, int]]:
+def _figures(totals: Totals, rows_label: str) -> Iterator[tuple[str, int | Decimal]]:
     """Yield the totals that are not zero. ``rows_label`` is the label for the number of people or comments."""
     if totals.people:
         yield rows_label, totals.people
     for question in totals.questions:
-        if question.sum:
-            yield question.text, question.sum
+        if total := question.sum or Decimal(question.decimal_sum or 0):
+            yield question.text, total
         for choice in question.options:
             if choice.count:
                 label = _("%(question)s: %(option)s", question=question.text, option=choice.option)

@@ -236,8 +236,8 @@ async def _papers_of(page: Page, circular_id: str, message: Message) -> Circular
 
 
 async def first_reply_form(page: Page, message: Message | None) -> ReplyForm | None:
-    """Return the empty form, if the member still has to reply."""
-    if message and "reply" in message.allowed_actions and not message.reply:
+    """Return the form, with any answers from before a correction, if the member still has to reply."""
+    if message and message.is_reply_owed:
         return await _reply_form(page, message)
     return None
 

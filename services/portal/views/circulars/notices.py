@@ -3,6 +3,7 @@
 import asyncio
 import re
 from http import HTTPStatus
+from typing import Literal
 
 import httpx
 from fastapi import APIRouter, Response
@@ -11,7 +12,7 @@ from starlette.types import Receive, Scope, Send
 
 from services.portal.api import Refused
 from services.portal.client.notifications.notices import CIRCULAR_ISSUED, MemberReply, Replies
-from services.portal.views.circulars.follow_up import contacts_of, read_follow_up, tally_of
+from services.portal.views.circulars.follow_up import TO_CALL, contacts_of, read_follow_up, tally_of
 from services.portal.views.circulars.reply_form import reply_form
 from services.portal.views.circulars.reply_sheet import replies_workbook
 from services.portal.views.documents.circulars import recipients_without_email
@@ -88,7 +89,7 @@ async def delivery_record(
         record=record,
         refused=[notice for notice in await read_refused_notices(page) if notice.notice_id == id],
         is_circular=record.kind == CIRCULAR_ISSUED,
-        contacts=await contacts_of(page, record) if status == "outstanding" else None,
+        contacts=await contacts_of(page, record) if status in TO_CALL else None,
         sectors=await page.site.texts.sectors(),
     )
 
@@ -132,7 +133,7 @@ async def reply_list(
     notice = await page.api.notices.replies(id, limit=1)
     circular = await page.api.circulars.get(notice.about_id)
     follow_up = await read_follow_up(
-        page, id, circular.reply_slip, cursor, outstanding=status == "outstanding", q=q.strip()
+        page, id, circular.reply_slip, cursor, status=status, q=q.strip()
     )
 
     return await page.render(
@@ -195,12 +196,14 @@ async def download_replies(page: CurrentPage, id: str) -> Response:
 
 
 @router.get("/{id}/outstanding.xlsx")
-async def download_outstanding(page: CurrentPage, id: str) -> Response:
+async def download_outstanding(
+    page: CurrentPage, id: str, status: Literal["unanswered", "answer_again"] = "unanswered"
+) -> Response:
     """Download a workbook of the members that have not answered, with their contact persons and phone numbers."""
     rows = []
     cursor = None
     while True:
-        record = await page.api.notices.receipts(id, cursor, status="outstanding")
+        record = await page.api.notices.receipts(id, cursor, status=status)
         ids = [receipt.member_id for receipt in record.items]
         contacts = (await page.api.notices.phone_contacts(ids)).items if ids else []
         contact_cells = {
@@ -218,7 +221,10 @@ async def download_outstanding(page: CurrentPage, id: str) -> Response:
 
     headings = [pgettext("reply", "Member"), _("Contact person"), pgettext("reply", "Phone")]
     content = await asyncio.to_thread(as_xlsx, headings, rows, wide=len(headings))
-    name = " ".join(filter(None, [pgettext("circular", "Not replied"), record.number]))
+    title = (
+        pgettext("circular", "Not replied") if status == "unanswered" else _("Must answer again")
+    )
+    name = " ".join(filter(None, [title, record.number]))
     return page.download(content, f"{name}.xlsx", XLSX)
 
 
@@ -242,11 +248,17 @@ async def enter_reply(page: CurrentPage, id: str, member_id: str) -> Response:
         with form.sending() as api:
             # The API rejects this if another reply has been saved since the ``seen`` one.
             await api.notices.enter_reply(id, member_id, form.answers(), seen=member.reply)
-            query = "?status=outstanding" if member.is_outstanding else ""
-            return page.redirect(f"notices/{id}/replies{query}", ENTER_REPLY.done)
+            return page.redirect(f"notices/{id}/replies{_tab_of(member)}", ENTER_REPLY.done)
 
     back = Back(f"notices/{id}/replies", notice.title)
     return await page.render_form(form, ENTER_REPLY, back, "notices/reply.html", member=member)
+
+
+def _tab_of(member: MemberReply) -> str:
+    """Return the query of the tab in which the member was listed, where the secretary goes on with the next one."""
+    if member.must_answer_again:
+        return "?status=answer_again"
+    return "?status=unanswered" if member.is_outstanding and not member.reply else ""
 
 
 async def _find_reply(page: Page, id: str, member_id: str) -> tuple[Replies, MemberReply]:

@@ -16,6 +16,7 @@ from services.portal.web.fields import (
     RadioField,
     SelectField,
     TextAreaField,
+    TextField,
 )
 from services.portal.web.file_fields import ChosenFile, UploadsField
 from services.portal.web.form_data import IndexedFormData
@@ -63,11 +64,8 @@ class ReplyForm(Form):
         }
 
     def field_at(self, pointer: Sequence[str]) -> Field | RowsField[Any] | None:
-        """Find the field for ``/answers/{row}/{question}``.
-
-        The API leaves out the question if a text is too long or has a forbidden character.
-        """
-        if len(pointer) < 2 or not pointer[1].isdecimal():
+        """Find the field for ``/answers/{row}/{question}``."""
+        if len(pointer) < 3 or not pointer[1].isdecimal():
             return None
 
         index = int(pointer[1])
@@ -75,22 +73,12 @@ class ReplyForm(Form):
         if index == 0:  # the first row includes the questions that are asked once
             rows = [self, *rows]
         fields = {question.text: field for row in rows for question, field in self._fields_in(row)}
-
-        if len(pointer) > 2:
-            return fields.get(pointer[2])
-        texts = (field for field in fields.values() if isinstance(field, TextAreaField))
-        return max(texts, key=_error_likelihood, default=None)
+        return fields.get(pointer[2])
 
     def _fields_in(self, row: FieldGroup) -> Iterator[tuple[ReplyFormQuestion, Field]]:
         for number, question in enumerate(self.questions):
             if f"q{number}" in row and isinstance(field := row[f"q{number}"], Field):
                 yield question, field
-
-
-def _error_likelihood(field: TextAreaField) -> tuple[bool, int]:
-    """Rank a text as the cause of a refusal: first by unprintable characters, then by length."""
-    has_unprintable = not "".join(field.value.split()).isprintable()
-    return has_unprintable, len(field.value)
 
 
 async def reply_form(
@@ -148,7 +136,9 @@ def _field(question: ReplyFormQuestion, is_first: bool) -> Field:
                 label, required=required, choices={option: option for option in question.options}
             )
         case "number":
-            return IntegerField(label, required=required)
+            return IntegerField(label, _("A whole number."), required=required)
+        case "decimal":
+            return TextField(label, _("Decimals and a minus sign are allowed."), required=required)
         case "file":
             hint = _(
                 "One file only, such as a photo or scan. Put several photos into one document. A new file replaces the earlier one."

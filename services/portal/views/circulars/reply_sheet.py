@@ -1,6 +1,7 @@
 """The replies to a circular as an Excel workbook."""
 
 from collections.abc import Iterator, Mapping, Sequence
+from decimal import Decimal
 from zoneinfo import ZoneInfo
 
 from services.portal.client.notifications.circulars import ReplyFormQuestion
@@ -51,6 +52,8 @@ def _cell(
 ) -> object:
     if question.options and answer is not None:
         return _("; ").join(question.chosen_in(answer))
+    if question.kind == "decimal" and answer is not None:
+        return Decimal(answer)
     return file_titles.get(answer, answer)
 
 
@@ -61,7 +64,9 @@ def _status(member: MemberReply) -> str:
         remarks.append(pgettext("reply sheet", "no longer a member"))
     if not reply:
         remarks.append(pgettext("reply sheet", "no reply"))
-    if reply and member.is_outstanding:
+    if member.must_answer_again:
+        remarks.append(pgettext("reply sheet", "must answer again"))
+    elif reply and member.is_outstanding:
         remarks.append(pgettext("reply sheet", "not confirmed since the correction"))
     if reply and reply.by_office:
         remarks.append(pgettext("reply sheet", "entered by the office"))

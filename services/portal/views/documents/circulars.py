@@ -126,7 +126,7 @@ async def recipients_without_email(page: Page, notice_id: str) -> list[MemberWit
         if failures:
             contacts = await page.api.notices.postal_contacts(list(failures))
             members += (
-                member.model_copy(update={"email_failure": failures[member.id]})
+                MemberWithoutEmail(**dict(member), email_failure=failures[member.id])
                 for member in contacts.items
             )
 
@@ -180,7 +180,7 @@ async def papers_of(
         due_on = request.acknowledge_by.on
 
     # A withdrawn text takes its deadline and its questions with it.
-    asks_for_answer = not circular.is_text_withdrawn
+    asks_for_answer = not circular.is_withdrawn
     day = circular.issued_at or circular.issue_at or circular.updated_at
     stated_due_on = circular.due_on_as_issued or due_on
     # A correction can keep a deadline that has passed, which its letter cannot ask members to meet.

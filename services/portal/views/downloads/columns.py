@@ -44,7 +44,7 @@ SHEETS = {
     ),
     "circulars": ExportedList(
         _l("Circulars"),
-        "number title category status issued_at acknowledge_by addressed acknowledged",
+        "number title category status issued_at acknowledge_by addressed acknowledged replied is_withdrawn",
     ),
     "claim-codes": ExportedList(_l("Access codes"), "issued_at codes addresses reasons expires_at"),
     "claim-codes/*/addresses": ExportedList(
@@ -64,7 +64,8 @@ SHEETS = {
         _l("Import results"), "line status reasons entry.legal_name_zh member_id changes"
     ),
     "inbox": ExportedList(
-        _l("Inbox"), "number title category issued_at read_at acknowledge_by acknowledged_at"
+        _l("Inbox"),
+        "number title category issued_at read_at acknowledge_by acknowledged_at is_withdrawn",
     ),
     "inspections": ExportedList(_l("Inspections"), "id title status deadlines created_at"),
     "interpretations": ExportedList(
@@ -158,6 +159,7 @@ HEADINGS = {
     "group": Text("集团", "Group"),
     "id": Text("编号", "Id"),
     "identifier": Text("统一社会信用代码", "Identifier (USCC)"),
+    "is_withdrawn": Text("已撤回", "Withdrawn"),
     "issued_at": Text("发出时间", "Issued"),
     "joined_count": Text("加入", "Joined"),
     "kind": Text("种类", "Kind"),
@@ -187,6 +189,7 @@ HEADINGS = {
     "reason": Text("理由", "Reason"),
     "reasons": Text("理由", "Reasons"),
     "remark": Text("备注", "Remark"),
+    "replied": Text("已交回执", "Replied"),
     "requested_by": Text("导入人", "Imported by"),
     "review_due_on": Text("审核期限", "Review by"),
     "roles": Text("职务", "Roles"),

@@ -12,7 +12,7 @@ from services.portal.documents.result_notes import standing_label
 from services.portal.views.members.member_context import ENDING_KINDS
 from services.portal.views.members.operations import operation_label
 from services.portal.views.members.record_sources import RecordSources
-from services.portal.web.i18n import _, _l, _lp, current_language, localized
+from services.portal.web.i18n import _, _l, _lp, current_language, localized, pgettext
 from shared.kernel.agenda import WAITING
 from shared.kernel.ids import short_id
 from shared.kernel.rule_names import RULE_NAMES
@@ -285,7 +285,8 @@ class RecordTableBuilder:
     def _circulars(self) -> Iterator[RecordRow]:
         for circular in self.sources.circulars or ():
             marks = (
-                _("Partly withdrawn") if circular.blocked else "",
+                pgettext("circular", "Withdrawn") if circular.is_withdrawn else "",
+                _("Partly withdrawn") if circular.blocked and not circular.is_withdrawn else "",
                 _("Corrected later") if circular.corrected_by else "",
                 _("Corrects an earlier circular") if circular.corrects else "",
             )

@@ -39,9 +39,9 @@ ACTIONS = {
         _l("Declined. The author has been notified."),
     ),
     "retraction": ActionTexts(
-        _lp("approval", "Withdraw"),
+        _lp("approval", "Cancel the request"),
         _l("Nothing changes. You can submit the request again."),
-        _l("Your request has been withdrawn."),
+        _l("Your request has been cancelled."),
     ),
 }
 

@@ -135,7 +135,7 @@ _LABELS = {
     # Operations that every service has, without the name of the service
     "agree": _lp("activity", "Approved a request"),
     "decline": _lp("activity", "Declined a request"),
-    "retract": _lp("activity", "Withdrew a request for approval"),
+    "retract": _lp("activity", "Cancelled a request for approval"),
     "retry_incoming_event retry_poison_message": _lp("activity", "Retried an internal message"),
     "discard_incoming_event discard_poison_message": _lp(
         "activity", "Discarded an internal message"

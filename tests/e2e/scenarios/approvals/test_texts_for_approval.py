@@ -47,7 +47,7 @@ async def test_a_declined_correction_can_be_requested_again_and_withdrawn(suite:
     assert "Declined" in await second.complete(f"{page}/declining", {"reasons": "仍为五月。"})
 
     page = await request_a_correction(first, petition)
-    assert "Withdrawn" in await first.complete(f"{page}/retraction")
+    assert "Request cancelled" in await first.complete(f"{page}/retraction")
 
 
 async def test_a_result_is_shown_until_its_withdrawal_is_approved(suite: Suite) -> None:

@@ -107,7 +107,7 @@ async def test_a_silent_member_is_found_from_either_tab(office, circular):
 
     for table in circular.tables:
         assert rows_in(await office.html(f"{table}?q={name}")) == 1
-        assert rows_in(await office.html(f"{table}?q={name}&status=outstanding")) == 1
+        assert rows_in(await office.html(f"{table}?q={name}&status=unanswered")) == 1
 
 
 async def test_the_audience_links_to_a_searchable_list(office, circular):

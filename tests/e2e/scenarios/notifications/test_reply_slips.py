@@ -416,7 +416,7 @@ async def test_members_that_have_not_replied_are_listed_with_their_phone(suite: 
         await slip.reply(0, NOT_ATTENDING)
 
         for page in (page_of(slip.circular), f"/notices/{slip.id}", f"/notices/{slip.id}/replies"):
-            text = await office.text(f"{page}?status=outstanding")
+            text = await office.text(f"{page}?status=unanswered")
             assert "王1 010-5550101" in text
             assert "010-5550100" not in text
 
@@ -452,7 +452,7 @@ async def issue_a_correction(old: Slip) -> Slip:
     return await Slip.issued(old.scenario, draft)
 
 
-async def test_a_reply_moves_to_a_correction_and_is_outstanding_until_confirmed(
+async def test_a_reply_is_carried_to_a_correction_and_is_outstanding_until_confirmed(
     suite: Suite,
 ) -> None:
     async with association(suite, 1) as scenario:
@@ -478,7 +478,7 @@ async def test_a_corrected_circular_accepts_no_reply(suite: Suite) -> None:
         assert (await old.reply(0, NOT_ATTENDING, 409))["code"] == "reply_to_corrected"
 
 
-async def test_pages_say_that_a_reply_has_moved_to_a_correction_and_needs_confirming(
+async def test_pages_say_that_a_reply_is_carried_to_a_correction_and_needs_confirming(
     suite: Suite,
 ) -> None:
     async with association(suite, 1) as scenario:
@@ -491,9 +491,9 @@ async def test_pages_say_that_a_reply_has_moved_to_a_correction_and_needs_confir
         assert "Confirm it, or change it" in await member.text(page_of(new.circular))
         sent = await office.text(page_of(new.circular))
         assert "Not confirmed since the correction" in sent
-        assert "also count under “Not replied”" in sent
+        assert "1 member has replied, but not confirmed the correction" in sent
         assert "Correction To 1 member" in sent
-        assert "the replies have moved there" in await office.text(f"/notices/{old.id}/replies")
+        assert "These are the earlier replies" in await office.text(f"/notices/{old.id}/replies")
 
 
 async def test_blocking_a_correction_erases_the_reply_slip_with_its_replies_and_files(
@@ -512,7 +512,7 @@ async def test_blocking_a_correction_erases_the_reply_slip_with_its_replies_and_
 
         await assert_no_reply_is_readable(scenario, old, new)
         await secretary.get(file, 404)
-        assert "has no reply form" in await office.text(f"/notices/{new.id}/replies")
+        assert "replies were erased" in await office.text(f"/notices/{new.id}/replies")
         assert (await new.reply(0, NOT_ATTENDING, 409))["code"] == "no_reply_asked"
 
 

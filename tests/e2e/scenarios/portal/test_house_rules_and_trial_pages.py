@@ -229,6 +229,4 @@ async def test_the_list_of_circulars_marks_corrected_and_blocked_ones(
 
     listed = await secretary.text("/circulars")
 
-    assert all(
-        mark in listed for mark in ("Partly withdrawn", "Replaced by a correction", "Correction")
-    )
+    assert all(mark in listed for mark in ("Withdrawn", "Replaced by a correction", "Correction"))

@@ -50,7 +50,9 @@ async def assert_only_the_optional_counts_read_all_members(office: Notifications
     assert counted["addressed"] == counted["acknowledged"] == MANY + 1 < rows.value
 
     (plain,) = (await office.secretary.get("/v1/circulars?counts=false"))["items"]
-    assert plain == counted | {"addressed": None, "acknowledged": None}
+    assert plain == counted | dict.fromkeys(
+        ("addressed", "acknowledged", "replied", "answer_again")
+    )
 
 
 async def test_queries_about_one_member_read_the_other_members_only_for_optional_counts(
@@ -168,4 +170,5 @@ async def test_a_search_narrows_the_list_but_not_the_counts(
 
     counts = [counted.pop(name) for name in ("addressed", "acknowledged", "outstanding")]
     assert counts == [3, 1, 2]
+    del counted["unanswered"], counted["answer_again"]
     assert counted == await office.secretary.get(f"{form.path}/receipts?q=南海")

@@ -126,3 +126,45 @@ async def test_the_list_can_be_filtered_by_whether_a_member_replied(
     for replied, expected in (("true", {units[1]}), ("false", {units[0], units[2]})):
         found = await office.secretary.list_all(f"{form.path}/replies?replied={replied}")
         assert {one["member_id"] for one in found} == expected
+
+
+async def test_the_total_of_decimals_is_exact(office: NotificationsOffice) -> None:
+    unit = await office.add_member()
+    form = await ReplyForm.issue(office, "每条\n利润：小数")
+
+    await form.reply(
+        unit, *({"利润": amount} for amount in ("999999999999999", "0.1", "0.2001", "-35"))
+    )
+
+    (total,) = (await totals_of(form))["questions"]
+    assert (total["kind"], total["sum"], total["decimal_sum"]) == (
+        "decimal",
+        None,
+        "999999999999964.3001",
+    )
+
+
+@pytest.mark.parametrize(
+    ("answer", "pointer", "code"),
+    [
+        ({"大人/小孩": 2_500_000_000}, "/answers/0/大人~1小孩", "not_a_number"),
+        ({"大人/小孩": 356.8}, "/answers/0/大人~1小孩", "int_type"),
+        ({"意见": "长" * 20_001}, "/answers/0/意见", "string_too_long"),
+        ({"不是问题": "长" * 20_001}, "/answers/0", "string_too_long"),
+    ],
+    ids=["large", "fraction", "long", "unknown"],
+)
+async def test_an_error_points_to_its_own_question(
+    office: NotificationsOffice, answer: dict[str, Any], pointer: str, code: str
+) -> None:
+    unit = await office.add_member()
+    form = await ReplyForm.issue(office, "手机\n大人/小孩：数字\n意见")
+
+    body = {"answers": [{"手机": "1", **answer}]}
+    refused = await office.as_member(unit).request(
+        "PUT", f"/v1/inbox/{form.notice_id}/reply", body, expect=422
+    )
+
+    assert [(error["pointer"], error["code"]) for error in refused.json()["errors"]] == [
+        (pointer, code)
+    ]

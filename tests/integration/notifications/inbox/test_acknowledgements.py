@@ -145,7 +145,7 @@ async def test_addressees_and_their_names_are_fixed_at_issue(office: Notificatio
     office.register.change_particulars(stays, name="更名")
     await office.end_membership(leaves)
     await office.add_member()
-    assert await _listed(office, circular) == {**before, "outstanding": 1}
+    assert await _listed(office, circular) == {**before, "outstanding": 1, "unanswered": 1}
     assert before["items"][0]["legal_name_zh"].startswith("示例")
 
 

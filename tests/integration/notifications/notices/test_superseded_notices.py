@@ -73,7 +73,7 @@ async def test_a_request_retracted_three_times_sends_one_email_and_hides_no_othe
     )
     announcement, last = await emails_after_flush(unit, "boss")
     assert "Advance notice: " in announcement
-    assert "Withdrawn: " in last
+    assert "Request cancelled: " in last
 
 
 async def test_a_late_event_of_an_earlier_request_does_not_supersede_a_newer_request(

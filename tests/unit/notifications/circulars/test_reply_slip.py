@@ -9,7 +9,6 @@ from services.notifications.circulars.domain.reply import (
     Answers,
     ReplyFile,
     build_reply,
-    can_keep_replies,
     check_can_add_file,
     with_questions,
 )
@@ -108,11 +107,33 @@ def test_the_notice_text_says_once_that_several_options_can_be_chosen():
     assert body.en.endswith("论坛 (select all that apply); 晚宴（多选）; 来否")
 
 
-def test_replies_survive_a_change_to_multiple_choice_but_not_the_reverse():
-    single, multiple = parse_questions("论坛：甲/乙"), parse_questions("论坛：甲/乙（可多选）")
-    assert can_keep_replies(single, multiple)
-    assert not can_keep_replies(multiple, single)
-    assert not can_keep_replies(single, (*single, ReplySlipQuestion("备注")))
+PROFIT = parse_questions("利润：小数")
+
+
+@pytest.mark.parametrize(
+    ("given", "stored"),
+    [
+        ("356.8", "356.8"),
+        (-35, "-35"),
+        ("－３５．５０", "-35.50"),
+        ("+007", "7"),
+        ("-0.0", "0.0"),
+        ("999999999999999", "999999999999999"),
+        ("99999999999.9999", "99999999999.9999"),
+    ],
+)
+def test_a_decimal_is_stored_as_a_plain_string(given, stored):
+    reply = build_reply(PROFIT, [{"利润": given}], [], NOW, by_office=False)
+    assert reply.answers == [{"利润": stored}]
+
+
+@pytest.mark.parametrize(
+    "given", ["1.23456", "1" * 16, "1234567890123.456", "1e3", "NaN", "3,5", "5万", "-"]
+)
+def test_a_decimal_has_only_up_to_15_digits_and_4_places(given):
+    with pytest.raises(ReplyIncorrect) as refused:
+        build_reply(PROFIT, [{"利润": given}], [], NOW, by_office=False)
+    assert refused.value.errors == [{"pointer": "/answers/0/利润", "code": "not_a_decimal"}]
 
 
 def test_only_the_unchanged_text_of_a_corrected_circular_keeps_its_questions():
