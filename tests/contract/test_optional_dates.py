@@ -33,6 +33,7 @@ BLANK_IN_WRITES = {
     "file_mandate valid_until": NO_END,
     "submit_application entrusted.valid_until": NO_END,
     "import_members ?acceded_on": "a new member without a date is rejected, unless it is said to join today",
+    "check_unknown_rows acceded_on": "the import asks about a new member without a date",
     "continue_import acceded_on": "the earlier import's",
     # cases
     "decide_case effective_on": AFTER_APPEAL,

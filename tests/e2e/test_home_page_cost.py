@@ -20,7 +20,7 @@ LIMITS = {
     "case_officer": (12, 27),
     "mediator": (9, 16),
     "operator": (9, 73),  # one statement for each timer
-    "registrar": (20, 52),
+    "registrar": (20, 53),
     "secretary": (20, 37),
 }
 """The most calls and statements for a returning visitor, while the first steps are still shown."""

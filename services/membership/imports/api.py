@@ -9,9 +9,9 @@ from sqlalchemy import Row
 
 from services.membership.imports import store
 from services.membership.imports.domain.annulment import ImportedEntry
-from services.membership.imports.domain.findings import ImportFindings, QuotedCells
+from services.membership.imports.domain.findings import ImportFindings, QuotedCells, layout_answers
 from services.membership.imports.domain.list_problems import explain_problem
-from services.membership.imports.errors import ImportFileGone, NothingToAnnul
+from services.membership.imports.errors import ImportFileGone, NothingToAnnul, NoUnknownRows
 from services.membership.imports.schemas import (
     ANSWERS_DESCRIPTION,
     MAX_ANSWERS,
@@ -23,6 +23,7 @@ from services.membership.imports.schemas import (
     ImportEntryOut,
     ImportOut,
     ImportRowOut,
+    ImportUnknownRows,
     ListedChangeOut,
     ReasonOut,
     choices_in,
@@ -181,10 +182,11 @@ async def import_members(
 
     With `has_changes`, the file is a spreadsheet exported from `GET /v1/members` in which members' details were edited.
     The column `id` or `identifier` identifies each member. A dry run shows the old and new values. The changes take
-    effect today. A row that changes the identifier or the start or end date of the membership is rejected, because this
-    requires a correction or a termination. If a unit has changed or left since the export, its row is skipped and
-    reported, and the other rows are written. If the list has no `version` column, values that a unit entered itself are
-    overwritten only with `seen`. The registrars are notified if rows were skipped.
+    effect today. A row that changes the identifier or the start or end date of a membership is rejected, because this
+    requires a correction. If a unit has changed or left since the export, its row is skipped and reported, and the other
+    rows are written. So is the row of a current member that the list marks as having left, and the registrars get a task
+    to record its termination. If the list has no `version` column, values that a unit entered itself are overwritten
+    only with `seen`. The registrars are notified if rows were skipped.
     """
     if sector is not None:
         (await rulebook_in_force(ctx.tx)).check_sectors([sector], "?sector")
@@ -240,6 +242,42 @@ async def continue_import(
         for_all={**job.for_all, **_defaults(None, body.acceded_on)},
         asks=True,
         answers={**(job.answers or {}), **choices_in(body.answers)},
+        only_lines=job.only_lines,
+    )
+    return ctx.created(await read_import(new_import_id, ctx))
+
+
+@router.post(
+    "/{import_id}/unknown-rows",
+    status_code=202,
+    summary="Check the unknown rows of a list of changes as new members",
+)
+@declares(ImportFileGone, NotFound, NoUnknownRows, SectorUnknown, location=True)
+async def check_unknown_rows(
+    import_id: ImportId, body: ImportUnknownRows, ctx: CurrentContext
+) -> ImportOut:
+    """Start a dry run that reads the `rows_unknown` of an import with `can_import_unknown_rows` as new members.
+
+    Answers about sheets and columns still apply, and those about rows are asked again. To import the rows, continue the
+    new import with `"dry_run": false`.
+    """
+    job, lines = await store.get_unknown_rows(ctx.tx, import_id)
+    if body.sector is not None:
+        (await rulebook_in_force(ctx.tx)).check_sectors([body.sector], "/sector")
+
+    new_import_id = await store.add_import(
+        ctx.tx,
+        job.file,
+        job.media_type,
+        ctx.own_subject,
+        dry_run=True,
+        has_changes=False,
+        with_extras=job.with_extras,
+        joins_today=body.joins_today,
+        for_all=_defaults(body.sector, body.acceded_on),
+        asks=True,
+        answers=layout_answers(job.answers or {}),
+        only_lines=lines,
     )
     return ctx.created(await read_import(new_import_id, ctx))
 

@@ -36,11 +36,19 @@ class MemberListUnreadable(Invalid):
 class ImportFileGone(Conflict):
     """The file of this import is not stored. Upload it again.
 
-    A file is stored for one day after an import with ``ask`` has finished without writing anything.
+    A file is stored for one day after an import with ``ask`` has finished without writing anything, or with
+    rows that are not in the register.
     """
 
     zh = "该次导入的文件已不再保存，请重新上传。"
     title = Text("请重新上传名单", "Upload the list again")
+
+
+class NoUnknownRows(Conflict):
+    """This import is not a finished list of changes with rows that are not in the register."""
+
+    zh = "该次导入中没有名册之外的单位。"
+    title = Text("没有可作为新成员导入的行", "The list has no unknown rows")
 
 
 class NothingToAnnul(Conflict):

@@ -7,7 +7,7 @@ from typing import Annotated, Literal, cast
 from pydantic import Field, StringConstraints
 
 from services.membership.imports.domain.annulment import AnnulmentBar
-from shared.contracts.base import MemberId
+from shared.contracts.base import MemberId, SectorKey
 from shared.http.responses.list_warnings import ListWarningOut
 from shared.http.responses.views import (
     MEMBER_ID,
@@ -16,7 +16,7 @@ from shared.http.responses.views import (
     request_example,
     response_example,
 )
-from shared.http.strict import Body, Day, SingleLine
+from shared.http.strict import Body, Day, Flag, SingleLine
 from shared.lists.doubts import CHOICES, Choice
 
 MAX_ANSWERS = 15_000
@@ -56,6 +56,16 @@ class ContinueImport(Body):
     ] = None
 
 
+class ImportUnknownRows(Body):
+    """The options for the new members, with the same meaning as the parameters of `POST /v1/imports`."""
+
+    model_config = request_example({"joins_today": True})
+
+    joins_today: Flag = False
+    sector: SectorKey | None = None
+    acceded_on: Day | None = None
+
+
 class ImportOut(View):
     """A member list import and its progress.
 
@@ -67,7 +77,8 @@ class ImportOut(View):
     - `failed`: an internal error stopped the import, and nothing was written.
 
     `rows_total` is null until the file has been read. An import with `has_changes` can be `checked` or `done` even if
-    `rows_refused` is not 0. Those rows were skipped because their units changed or left after the list was exported.
+    `rows_refused` is not 0. Those rows were skipped because their units changed or left after the list was exported, or
+    because the list marks a current member as having left.
     """
 
     id: str
@@ -133,6 +144,21 @@ class ImportOut(View):
         dict[str, int] | None,
         Field(description="The number of warnings of each kind, including those not listed."),
     ]
+    rows_unknown: Annotated[
+        int,
+        Field(
+            description="In a list of changes, the number of rows whose identifier and name are not in the register."
+        ),
+    ] = 0
+    can_import_unknown_rows: Annotated[
+        bool, Field(description="True while the file is stored for `POST …/unknown-rows`.")
+    ] = False
+    rows_listed_as_left: Annotated[
+        int,
+        Field(
+            description="In a list of changes, the number of current members that it marks as having left. Their rows are skipped."
+        ),
+    ] = 0
 
 
 class ImportEntryOut(View):

@@ -26,11 +26,12 @@ from services.membership.imports.domain.annulment import ImportedEntry
 from services.membership.imports.domain.change_list import ListedChange
 from services.membership.imports.domain.findings import ImportFindings, QuotedCells
 from services.membership.imports.domain.member_list import ListEntry
-from services.membership.imports.errors import ImportFileGone
+from services.membership.imports.errors import ImportFileGone, NoUnknownRows
 from services.membership.imports.tables import import_rows, imports
 from services.membership.mandates.tables import claim_codes
 from services.membership.register.domain.period import AccessionBasis
 from services.membership.register.store.register import particulars_on
+from services.membership.register.store.rows import row_or_404
 from services.membership.register.tables import (
     mandates,
     members,
@@ -59,9 +60,18 @@ IMPORT_ROWS = paginated(
     import_rows.c.line,
 )
 REFUSED_ROWS = IMPORT_ROWS.where(func.cardinality(import_rows.c.problems) > 0)
+_HAS_STORED_FILE = imports.c.file.is_not(None) & imports.c.finished_at.is_not(None)
+_ROWS_UNKNOWN = func.coalesce(func.json_array_length(imports.c.findings["unknown_lines"]), 0)
 _IMPORTS = select(
-    *(column for column in imports.c if column.name not in ("file", "answers", "findings")),
-    (imports.c.file.is_not(None) & imports.c.finished_at.is_not(None)).label("can_continue"),
+    *(
+        column
+        for column in imports.c
+        if column.name not in ("file", "answers", "findings", "only_lines")
+    ),
+    (_HAS_STORED_FILE & (imports.c.status != "done")).label("can_continue"),
+    _ROWS_UNKNOWN.label("rows_unknown"),
+    (_HAS_STORED_FILE & (_ROWS_UNKNOWN > 0)).label("can_import_unknown_rows"),
+    func.coalesce(imports.c.findings["departures"].as_integer(), 0).label("rows_listed_as_left"),
     func.coalesce(imports.c.findings["open_questions"].as_integer(), 0).label("open_questions"),
 )
 ALL_IMPORTS = paginated(_IMPORTS, imports.c.id, descending=True)
@@ -84,6 +94,7 @@ class RowReport:
     - ``is_unchanged``: True if the row changes nothing. Such a row is omitted from the report.
     - ``quoted``: the name and the texts in a row with problems.
     - ``doubts``: the doubts that remain, if the register has settled some of them.
+    - ``is_unknown``: True if the row of a change list seems to be that of a new member.
     """
 
     line: int
@@ -94,6 +105,7 @@ class RowReport:
     is_unchanged: bool = False
     quoted: QuotedCells | None = None
     doubts: tuple[Doubt, ...] | None = None
+    is_unknown: bool = False
 
 
 async def add_import(
@@ -110,6 +122,7 @@ async def add_import(
     for_all: Mapping[str, str] | None = None,
     asks: bool = False,
     answers: Mapping[str, Choice] | None = None,
+    only_lines: Sequence[int] | None = None,
 ) -> str:
     """Queue an uploaded member list for import and return the import's id.
 
@@ -121,6 +134,7 @@ async def add_import(
     - ``for_all``: default values by column (see ``validate_member_rows``).
     - ``asks``: import nothing while a question about doubtful data is open, instead of rejecting the row.
     - ``answers``: the registrar's choices for such questions (see ``DoubtAnswers``).
+    - ``only_lines``: the positions of the rows to import as new members, if not all.
     """
     import_id = new_id("imp")
     await tx.add(
@@ -136,6 +150,7 @@ async def add_import(
             "for_all": dict(for_all or {}),
             "asks": asks,
             "answers": dict(answers or {}),
+            "only_lines": only_lines,
             "file": file,
             "media_type": media_type,
             "requested_by": requested_by,
@@ -160,12 +175,24 @@ _JOB = select(imports).where(imports.c.id == bindparam("id"))
 
 
 async def get_stopped_job(tx: Transaction, import_id: str) -> "ImportJob":
-    """Return a finished import that still has its file. Raises ``ImportFileGone``."""
-    if (row := await tx.row(_JOB, id=import_id)) is None:
-        raise NotFound
-    if row.file is None or row.finished_at is None:
+    """Return an import that has written nothing and still has its file. Raises ``ImportFileGone``."""
+    row = row_or_404(await tx.row(_JOB, id=import_id))
+    if row.file is None or row.finished_at is None or row.status == "done":
         raise ImportFileGone
     return from_row(ImportJob, row)
+
+
+async def get_unknown_rows(tx: Transaction, import_id: str) -> tuple["ImportJob", list[int]]:
+    """Return a finished list of changes, and the positions of its rows that are not in the register.
+
+    Raises ``NoUnknownRows`` or ``ImportFileGone``.
+    """
+    row = row_or_404(await tx.row(_JOB, id=import_id))
+    if not (row.finished_at and row.findings and row.findings.unknown_lines):
+        raise NoUnknownRows
+    if row.file is None:
+        raise ImportFileGone
+    return from_row(ImportJob, row), row.findings.unknown_lines
 
 
 async def first_unfinished_at(tx: Transaction) -> datetime | None:
@@ -194,6 +221,7 @@ class ImportJob:
     attempts: int
     asks: bool
     answers: dict[str, Choice] | None
+    only_lines: list[int] | None
 
 
 _BEGIN_ATTEMPT = (
@@ -416,6 +444,16 @@ async def entries_of(db: Reader, import_id: str, member_id: str | None) -> list[
     return from_rows(ImportedEntry, await db.rows(ENTRIES, id=import_id, member_id=member_id))
 
 
+async def members_with_problem(tx: Transaction, import_id: str, problem: str) -> list[str]:
+    """Return the ids of the members whose rows in an import have this problem."""
+    rows = await tx.rows(
+        "SELECT member_id FROM import_rows WHERE import_id = :id AND :problem = ANY (problems)",
+        id=import_id,
+        problem=problem,
+    )
+    return [row.member_id for row in rows]
+
+
 async def latest_register_version(tx: Transaction) -> int:
     """Return the current version of the member register, or 0 if the register has no changes yet."""
     return int(await tx.value("SELECT coalesce(max(version), 0) FROM register_changes"))
@@ -474,8 +512,8 @@ async def finish_import(
 ) -> int:
     """Set an import's final status and counts, and return the number of rejected rows.
 
-    The parsed values are deleted, except those of the first ``shown_rows`` rows. So is the file, unless the import is
-    not done and lets the registrar continue by answering questions about doubtful data (``asks``).
+    The parsed values are deleted, except those of the first ``shown_rows`` rows. So is the file, unless the registrar
+    can go on with it (``asks``): by answering questions, or by importing the rows that are not in the register.
     """
     await tx.run(
         """
@@ -486,11 +524,15 @@ async def finish_import(
         shown=shown_rows,
     )
 
-    # Delete earlier copies of a file that is now imported, and the oldest files beyond the storage limit.
+    # Delete earlier copies of a file that is now imported, and the oldest files beyond the storage limit. A check of the
+    # same file as the other kind of list can still be continued.
     await tx.run(
         """
         UPDATE imports SET file = NULL WHERE finished_at IS NOT NULL AND file IS NOT NULL AND (
-            (:is_done AND file = (SELECT file FROM imports WHERE id = :id)) OR id NOT IN (
+            :is_done AND EXISTS (
+                SELECT FROM imports AS done WHERE done.id = :id AND done.file = imports.file
+                AND (done.has_changes = imports.has_changes OR imports.status = 'done')
+            ) OR id NOT IN (
                 SELECT id FROM imports WHERE finished_at IS NOT NULL AND file IS NOT NULL ORDER BY id DESC LIMIT :others
             )
         )
@@ -504,7 +546,7 @@ async def finish_import(
         """
         UPDATE imports
         SET status = :status, finished_at = :now, updated_at = :now,
-            file = CASE WHEN asks AND NOT :is_done THEN file END,
+            file = CASE WHEN asks AND (NOT :is_done OR json_array_length(findings -> 'unknown_lines') > 0) THEN file END,
             rows_checked = rows_total, rows_accepted = rows_total - refused, rows_refused = refused,
             rows_written = CASE WHEN :is_done THEN rows_total - refused ELSE 0 END
         FROM (SELECT count(*) AS refused FROM import_rows WHERE import_id = :id AND cardinality(problems) > 0) AS counted

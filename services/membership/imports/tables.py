@@ -50,6 +50,7 @@ imports = Table(
     Column("asks", Boolean, nullable=False, server_default=text("false")),
     Column("answers", ValueJson(dict[str, Choice])),
     Column("findings", ValueJson(ImportFindings)),
+    Column("only_lines", ARRAY(Integer)),
     CheckConstraint(
         "status IN ('queued', 'checking', 'refused', 'checked', 'done', 'failed')",
         name="status_known",

@@ -31,3 +31,10 @@ class NoSuccession(Conflict):
 
     zh = "名录中的法定代表人与现有权限的持有人一致，无需确认。"
     title = Text("无需确认法定代表人", "There is no new name to confirm")
+
+
+class NotListedAsLeft(Conflict):
+    """No imported list says that this member has left, or its termination has been recorded since."""
+
+    zh = "没有名单显示该单位已退出，或此后已登记其成员资格终止。"
+    title = Text("没有待核实的退出", "There is no departure to check")

@@ -342,6 +342,12 @@ class MemberDetailsOut(MembershipRecordOut):
             description="A present or scheduled change of the legal representative that the mandate has not followed. A registrar settles it with `same-person` or `claim-code`."
         ),
     ] = None
+    listed_as_left_at: Annotated[
+        datetime | None,
+        Field(
+            description="When an imported list marked this current member as having left. Null once a termination is recorded, or after `departure-dismissal`. Shown only to registrars."
+        ),
+    ] = None
 
 
 class MemberOut(View):

@@ -64,6 +64,9 @@ def names_for_documents(
 
         zh, zh_status = accepted["legal_name_zh"]
         en, en_status = accepted["legal_name_en"]
+        # Without an English name, that field repeats the rejected Chinese name.
+        if en == change.legal_name_zh:
+            en = zh
         is_unchecked = NameStatus.UNCHECKED in (zh_status, en_status)
         shown = RecordedName(
             legal_name_zh=zh,

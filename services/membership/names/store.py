@@ -4,10 +4,13 @@ from collections import defaultdict
 from collections.abc import Sequence
 from typing import Any
 
-from sqlalchemy import Row
+from sqlalchemy import Row, exists, select
 
 from services.membership.names.domain import RecordedName
+from services.membership.register.store.register import IS_COUNTED, is_mistake, particulars_on
+from services.membership.register.tables import particulars, periods
 from shared.contracts.membership import MemberAcceded, MemberParticularsChanged
+from shared.db.sql_time import TODAY
 from shared.db.transaction import Reader
 
 
@@ -46,3 +49,26 @@ async def read_recorded_names(
         )
         names[row.aggregate_id].append(name)
     return names
+
+
+_former = particulars.alias("former").c
+_later = periods.alias("later")
+_WITH_COPIED_NAME = select(periods.c.member_id).where(
+    IS_COUNTED,
+    ~exists().where(
+        _later.c.member_id == periods.c.member_id,
+        _later.c.opened_version > periods.c.opened_version,
+        ~is_mistake(_later),
+    ),
+    particulars_on(TODAY),
+    particulars.c.legal_name_en != particulars.c.legal_name_zh,
+    exists().where(
+        _former.member_id == particulars.c.member_id,
+        _former.legal_name_zh == particulars.c.legal_name_en,
+    ),
+)
+
+
+async def ids_with_copied_name(db: Reader) -> list[str]:
+    """Return the ids of the current and former members whose English name is one of their other Chinese names."""
+    return [row.member_id for row in await db.rows(_WITH_COPIED_NAME)]

@@ -1,4 +1,4 @@
-"""Use cases for confirming or rejecting a name that a unit has entered."""
+"""Use cases for confirming or rejecting a name that a unit has entered, and for repairing copied English names."""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -12,12 +12,19 @@ from services.membership.members.domain.declared_names import (
 )
 from services.membership.members.store import declared_names as store
 from services.membership.names.errors import NameAlreadyChecked
+from services.membership.names.store import ids_with_copied_name
 from services.membership.register.domain.facts import ParticularsChanged
 from services.membership.register.domain.member import Member
-from services.membership.register.domain.particulars import history_with_changes
+from services.membership.register.domain.particulars import (
+    history_with_changes,
+    particulars_row_on,
+    without_copied_name,
+)
+from services.membership.register.errors import NothingChanged
 from services.membership.register.store import members
 from services.membership.register.usecases import (
     LockedRegister,
+    MemberWithFacts,
     check_no_conflict_of_interest,
     lock_register,
 )
@@ -94,13 +101,48 @@ async def _revert_name(
     while reversion := next_name_reversion(rejected, member.particulars, declared):
         day, names = reversion
         version = register.moment.register_version
-        member.particulars = history_with_changes(
-            member.particulars,
-            names,
-            valid_from=day,
-            today=member.particulars_day(tx.today),
-            register_version=version,
-            by_registrar=True,
-        )
+        try:
+            member.particulars = history_with_changes(
+                member.particulars,
+                names,
+                valid_from=day,
+                today=member.particulars_day(tx.today),
+                register_version=version,
+                by_registrar=True,
+            )
+        except NothingChanged:  # The unit had no English name before either.
+            return
         (row,) = (row for row in member.particulars if row.entered_version == version)
         await register.record_changes((member, [ParticularsChanged(row)]))
+
+
+async def repair_english_names(tx: Transaction) -> int:
+    """Remove each English name that repeats a former Chinese name of its unit, and return their number.
+
+    A migration cannot do this, because it is a register change. It is no renaming, so it causes no notice.
+    """
+    member_ids = await ids_with_copied_name(tx)
+    if not member_ids:
+        return 0
+
+    register = await lock_register(tx)
+    changes: list[MemberWithFacts] = []
+    for member in (await members.get_members(tx, member_ids)).values():
+        day = member.particulars_day(tx.today)
+        details = particulars_row_on(day, member.particulars).particulars
+        if without_copied_name(details, member.particulars) == details:
+            continue
+
+        member.particulars = history_with_changes(
+            member.particulars,
+            {"legal_name_en": details.legal_name_zh},
+            valid_from=day,
+            today=day,
+            register_version=register.moment.register_version + len(changes),
+            by_registrar=True,
+        )
+        member.version += 1
+        changes.append((member, [ParticularsChanged(particulars_row_on(day, member.particulars))]))
+
+    await register.record_changes(*changes)
+    return len(changes)

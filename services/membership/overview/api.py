@@ -52,7 +52,8 @@ async def list_reported_changes(
     """List the units that joined, left or were renamed in a period, ordered by date.
 
     The list reflects current data: reversed terminations are omitted, and corrected dates and names are used.
-    A change with `is_name_correction` is not a renaming. `/v1/membership-figures` counts the same units.
+    A change with `is_name_correction`, or of the English name alone, is not a renaming. `/v1/membership-figures` counts
+    the same units.
     """
     is_registrar = ctx.actor.has(Role.REGISTRAR)
     return await pager.page(

@@ -72,6 +72,12 @@ members = Table(
     Column("version", Integer, nullable=False),
     Column("created_at", Instant, nullable=False),
     Column("updated_at", Instant, nullable=False),
+    Column("listed_as_left_at", Instant),
+)
+Index(
+    "ix_members_listed_as_left",
+    members.c.id,
+    postgresql_where=members.c.listed_as_left_at.is_not(None),
 )
 Index("ix_members_former_identifiers", members.c.former_identifiers, postgresql_using="gin")
 Index("ix_members_due_at", members.c.due_at, postgresql_where=members.c.due_at.is_not(None))

@@ -218,6 +218,36 @@ async def import_members(they: CoveringVisitor) -> str:
     return next(csv.DictReader(io.StringIO(letters.decode("utf-8-sig"))))["Access code"]
 
 
+async def import_next_months_list(they: CoveringVisitor, office: Scenario) -> None:
+    renamed, gone, *_ = (await office.public().get("/v1/members"))["items"]
+    rows = (
+        "单位名称,信用代码,状态",
+        f"云川苍山大数据股份有限公司,{renamed['identifier']},正常",
+        f"{gone['legal_name_zh']},{gone['identifier']},已退会",
+        f"云川洱海网络有限公司,{invented_identifier(Random(7))},正常",
+    )
+    file = File("名单.csv", "text/csv", "\n".join(rows).encode())
+    await they.become("registrar")
+    await they.open("/imports")
+    await they.do("Check the list first", {"has_changes": "Changes to", "file": file})
+    await they.sees("1 row is not in the register")
+    await they.keep_snapshot("unknown rows")
+
+    await they.do("Continue with the changes")
+    await they.sees("The list says that 1 member has left")
+    await they.do("Save the changes and add the tasks")
+    await they.sees("Import the 1 unknown row")
+    await they.keep_snapshot("changes saved")
+
+    await they.do("Import the 1 unknown row", {"joins_today": "They join"})
+    await they.sees("No errors were found")
+    await they.do("Import 1 member")
+    await they.sees("Imported members")
+
+    await they.open("/")
+    await they.sees("A list says that this member has left")
+
+
 async def choose_an_organization(they: CoveringVisitor, code: str) -> None:
     await they.become("applicant")
     await they.open("/mandates")
@@ -294,5 +324,6 @@ async def test_organizations_join_and_people_control_their_data(
         await join_on_paper(they, office)
         await apply_in_vain(they, office)
         await choose_an_organization(they, await import_members(they))
+        await import_next_months_list(they, office)
         await delete_personal_data(they, office)
         await choose_a_person_at_a_shared_mailbox(they, office)

@@ -8,6 +8,7 @@ import pytest
 from deploy.demo.member_list import invented_identifier
 from services.portal.views import members
 from tests.e2e.pages.coverage import CoveringVisitor, covering
+from tests.e2e.pages.window import File
 from tests.support.scenario import Scenario
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -28,6 +29,7 @@ async def test_members_and_registrars_keep_the_register(browser, suite, office, 
         await hand_over(they, b)
         await keep_the_register(they, a, listed[1]["identifier"])
         await correct_a_name(they, b)
+        await dismiss_a_departure(they, b, listed[1]["identifier"])
         await record_and_cancel_terminations(they, c, listed[0]["legal_name_zh"])
         await contest_a_dissolution(they, c)
         await leave(they, d)
@@ -48,6 +50,20 @@ async def correct_a_name(they: CoveringVisitor, member: str) -> None:
     )
     await they.sees("Name corrected")
     await they.keep_snapshot("name corrected")
+
+
+async def dismiss_a_departure(they: CoveringVisitor, member: str, identifier: str) -> None:
+    file = File("名单.csv", "text/csv", f"信用代码,状态\n{identifier},已退会".encode())
+    await they.open("/imports")
+    await they.do("Check the list first", {"has_changes": "Changes to", "file": file})
+    await they.sees("The list says that 1 member has left")
+    await they.do("Save the changes and add the tasks")
+
+    await they.open(member)
+    await they.sees("says that this member has left")
+    await they.keep_snapshot("listed as left")
+    await they.do("It is still a member")
+    assert "says that this member has left" not in they.page.text()
 
 
 async def read_the_correction(they: CoveringVisitor, misspelled: str) -> None:

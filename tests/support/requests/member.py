@@ -5,6 +5,7 @@ from typing import Any
 
 from deploy.demo.caller import if_match, path_of
 from shared.kernel.actor import Role
+from tests.support.eventually import eventually
 from tests.support.requests.world import Request, Who, World, a_mandate, application_fields
 
 LATER = "2199-12-31"
@@ -240,6 +241,25 @@ async def confirm_same_person(world: World) -> Request:
     return post(f"{path}/same-person", Who.REGISTRAR, headers=headers)
 
 
+async def dismiss_departure(world: World) -> Request:
+    unit = await world.create_member_with_representatives()
+    path = f"/v1/members/{unit}"
+    registrar = world.caller(Who.REGISTRAR, Role.REGISTRAR)
+    await registrar.post(
+        "/v1/imports?has_changes=true",
+        content=f"id,group,ceased_on\n{unit},,2020-01-06\n".encode(),
+        headers={"Content-Type": "text/csv"},
+        expect=202,
+    )
+
+    async def is_listed() -> bool:
+        return "departure-dismissal" in (await registrar.get(path))["allowed_actions"]
+
+    await eventually(is_listed)
+    headers = if_match(await registrar.get(path))
+    return post(f"{path}/departure-dismissal", Who.REGISTRAR, headers=headers)
+
+
 async def create_termination(world: World, by: str = Who.REGISTRAR) -> tuple[str, str]:
     """Create a member and record its dissolution as the registrar ``by``. Return the member id and the termination's
     path.
@@ -428,6 +448,7 @@ MEMBER_REQUESTS = (
     withdraw_revocation,
     complete_takeover,
     confirm_same_person,
+    dismiss_departure,
     correct_entry,
     confirm_correction,
     withdraw_correction,

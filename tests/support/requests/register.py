@@ -137,6 +137,18 @@ async def read_earliest_endings(_: World) -> Request:
     return get("/v1/endings/earliest-dates", Who.REGISTRAR)
 
 
+async def check_unknown_rows(world: World) -> Request:
+    path = "/v1/imports?has_changes=true&ask=true"
+    upload = post(path, Who.REGISTRAR, content=invented_member_list(1, seed=91), headers=CSV)
+    path = path_of((await world.send(upload)).json())
+
+    async def has_unknown_rows() -> bool:
+        return bool((await world.send(get(path, Who.REGISTRAR))).json()["can_import_unknown_rows"])
+
+    await eventually(has_unknown_rows)
+    return post(f"{path}/unknown-rows", Who.REGISTRAR, {})
+
+
 async def continue_import(world: World) -> Request:
     content = invented_member_list(1)
     check = post("/v1/imports?dry_run=true&ask=true", Who.REGISTRAR, content=content, headers=CSV)
@@ -176,6 +188,7 @@ REGISTER_REQUESTS = (
     read_import,
     list_import_rows,
     continue_import,
+    check_unknown_rows,
     list_imported_entries,
     annul_imported_entries,
     read_earliest_endings,

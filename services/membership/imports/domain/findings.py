@@ -5,10 +5,21 @@ from dataclasses import dataclass, field
 
 from services.membership.imports.domain.review import RowReview
 from shared.lists.cells import SHEET_STEP, excerpt
-from shared.lists.doubts import Doubt
+from shared.lists.doubts import Choice, Doubt
 
 MAX_LISTED_DOUBTS = 1_000
 """Maximum number of doubts of one kind that a report lists. The others are only counted."""
+
+_LAYOUT_DOUBTS = ("sheet", "unread_sheet", "hidden_column", "conditional_format")
+
+
+def layout_answers(answers: Mapping[str, Choice]) -> dict[str, Choice]:
+    """Return the answers about a file's sheets and columns, without those about its rows."""
+    return {
+        question: choice
+        for question, choice in answers.items()
+        if question.partition(":")[0] in _LAYOUT_DOUBTS
+    }
 
 
 @dataclass(slots=True)
@@ -18,12 +29,16 @@ class ImportFindings:
     - ``sheets``: the names of all sheets, in order. A CSV file has one sheet without a name.
     - ``counts``: the number of doubts of each kind, including those that are not listed.
     - ``open_questions``: the number of doubts that have choices but no answer.
+    - ``unknown_lines``: in a list of changes, the positions of the rows whose units are not in the register.
+    - ``departures``: in a list of changes, the number of current members that it marks as having left.
     """
 
     sheets: Sequence[str] = ()
     doubts: list[Doubt] = field(default_factory=list)
     counts: dict[str, int] = field(default_factory=dict)
     open_questions: int = 0
+    unknown_lines: list[int] = field(default_factory=list)
+    departures: int = 0
 
     def add(self, doubts: Iterable[Doubt]) -> None:
         for doubt in doubts:

@@ -190,8 +190,12 @@ REASONS = {
         "This is the member's old identifier, which has since been corrected. This row is skipped. Use the identifier shown on the member's page.",
     ),
     "no such member": Text(
-        "名册中没有该单位。如名册中的代码有误，请到该单位的页面更正登记信息。",
-        "This organization is not in the register. If the register has the wrong identifier, correct it on the member's page.",
+        "名册中没有该单位。如是新成员，请先保存其余各行，再将其作为新成员导入；如名册中的代码有误，请到该单位的页面更正登记信息。",
+        "This organization is not in the register. If it is a new member, save the other rows first, and then import it as one. If the register has the wrong identifier, correct it on the member's page.",
+    ),
+    "the list says that this member has left: record its termination": Text(
+        "名单显示该单位已退出，但名册中仍是成员单位。不能通过名单终止成员资格，该行不予导入。请到该单位的页面登记退出、合并或注销。",
+        "The list says that this member has left, but it is still in the register. An import cannot end a membership, so this row is skipped. Record the withdrawal, merger or dissolution on the member's page.",
     ),
     "not_member": Text(
         "该单位已不是成员单位，该行不予导入。", "This organization has left. This row is skipped."

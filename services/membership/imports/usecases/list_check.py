@@ -10,6 +10,7 @@ from typing import Any, Protocol
 from services.membership.imports import store
 from services.membership.imports.domain.change_list import (
     CHANGE_LIST_COLUMNS,
+    LISTED_AS_LEFT,
     parse_change_rows,
     rejects_whole_list,
 )
@@ -19,6 +20,7 @@ from services.membership.imports.domain.member_list import MEMBER_LIST_COLUMNS, 
 from services.membership.imports.domain.review import RowReview
 from services.membership.imports.errors import MemberListUnreadable
 from services.membership.imports.store import ImportJob, RowReport
+from services.membership.imports.usecases.departures import skip_listed_departures
 from services.membership.imports.usecases.join_dates import require_join_dates
 from services.membership.imports.usecases.namesakes import DuplicateNameChecker
 from services.membership.register.usecases import LockedRegister
@@ -86,7 +88,7 @@ async def check_list(
             await _save_file_problem(tx, job, str(error.facts["reason"]))
         return "refused"
 
-    total = max(1, sum(table.count for table in tables))
+    total = len(job.only_lines or ()) or max(1, sum(table.count for table in tables))
     columns = {key: name for table in tables for key, name in table.column_names_by_key().items()}
     async with database.begin() as tx:
         await store.save_layout(tx, job.id, left_out, columns)
@@ -98,9 +100,7 @@ async def check_list(
     name_checker = DuplicateNameChecker(answers)
     while batch := await asyncio.to_thread(_next_batch, rows):
         async with database.begin() as tx:
-            batch_rows: Sequence[Any] = await name_checker.check_rows(tx, batch)
-            if not (job.has_changes or job.joins_today):
-                batch_rows = await require_join_dates(tx, batch_rows, answers)
+            batch_rows = await _compared_with_register(tx, job, batch, name_checker, answers)
             findings.add(_reasons_to_leave_out(row.review for row in batch_rows))
             included_rows = [row for row in batch_rows if not row.review.is_left_out]
 
@@ -128,6 +128,21 @@ async def check_list(
     if job.dry_run or (job.asks and findings.open_questions):
         return "checked"
     return None
+
+
+async def _compared_with_register(
+    tx: Transaction,
+    job: ImportJob,
+    rows: Sequence[Any],
+    name_checker: DuplicateNameChecker,
+    answers: DoubtAnswers,
+) -> Sequence[Any]:
+    """Return ``rows`` with the doubts and problems that depend on who is a member."""
+    if job.has_changes:
+        return await name_checker.check_rows(tx, await skip_listed_departures(tx, rows))
+
+    rows = await name_checker.check_rows(tx, rows)
+    return rows if job.joins_today else await require_join_dates(tx, rows, answers)
 
 
 def rejects_list(job: ImportJob, reports: Sequence[RowReport]) -> bool:
@@ -204,6 +219,7 @@ def _parsed_rows(
         names_addresses=names_addresses,
         for_all=job.for_all,
         joins_today=job.joins_today,
+        only_lines=set(job.only_lines) if job.only_lines else None,
     )
 
 
@@ -230,6 +246,11 @@ def _collect_findings(
     """
     remaining = []
     for row, report in zip(rows, reports, strict=True):
+        if report.is_unknown:
+            findings.unknown_lines.append(row.line)
+        if LISTED_AS_LEFT in report.problems:
+            findings.departures += 1
+
         review: RowReview = row.review
         if report.problems and review.cells is not None:
             quoted = QuotedCells.of(review, report.problems)

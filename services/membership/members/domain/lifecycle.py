@@ -31,6 +31,7 @@ class MemberAction(StrEnum):
     DISSOLUTION_RETRACTION = "dissolution-retraction"
     WRITTEN_WITHDRAWAL = "written-withdrawal"  # a registrar records the unit's letter
     WRITTEN_WITHDRAWAL_RETRACTION = "written-withdrawal-retraction"
+    DEPARTURE_DISMISSAL = "departure-dismissal"  # an imported list wrongly says that it has left
     WITHDRAWAL = "withdrawal"
     WITHDRAWAL_RETRACTION = "withdrawal-retraction"
     REPRESENTATIVES = "representatives"
@@ -96,6 +97,11 @@ MEMBER = Lifecycle(
         ),
         Transition(
             MemberAction.WRITTEN_WITHDRAWAL_RETRACTION,
+            allowed_in=(MembershipStatus.MEMBER,),
+            by=(MemberCapacity.REGISTRAR,),
+        ),
+        Transition(
+            MemberAction.DEPARTURE_DISMISSAL,
             allowed_in=(MembershipStatus.MEMBER,),
             by=(MemberCapacity.REGISTRAR,),
         ),

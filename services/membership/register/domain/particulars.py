@@ -67,6 +67,7 @@ class Particulars:
     """A unit's details in the register, other than its identifier. Use ``checked`` to create an instance from user
     input.
 
+    - ``legal_name_en``: repeats ``legal_name_zh`` if the unit has no English name.
     - ``sectors``: the sorted keys of the unit's industry sectors (Art. 2), as listed in the rulebook.
     - ``group``: the corporate group that the unit has disclosed. Affiliated units are separate members.
     - ``unreachable``: an informational flag, which has no effect on the membership.
@@ -162,6 +163,38 @@ def particulars_row_on(day: date, history: Sequence[ParticularsRow]) -> Particul
     return max(valid, key=_history_order)
 
 
+def is_copied_name(english_name: str, chinese_name: str, history: Sequence[ParticularsRow]) -> bool:
+    """Check whether an English name only repeats the Chinese name or a former one, which means that there is none.
+
+    A former name in Latin letters can be a real English name.
+    """
+    name = normalize_name(english_name)
+    if name == normalize_name(chinese_name):
+        return True
+    return not name.isascii() and any(name == row.particulars.legal_name_zh for row in history)
+
+
+def without_copied_name(details: Particulars, history: Sequence[ParticularsRow]) -> Particulars:
+    """Return ``details`` with the Chinese name in place of an English name that repeats a former one."""
+    if is_copied_name(details.legal_name_en, details.legal_name_zh, history):
+        return replace(details, legal_name_en=details.legal_name_zh)
+    return details
+
+
+def _stated_values(values: Mapping[str, Any], history: Sequence[ParticularsRow]) -> dict[str, Any]:
+    """Return a unit's details by field, with None as the English name if it has none."""
+    if is_copied_name(values["legal_name_en"], values["legal_name_zh"], history):
+        return {**values, "legal_name_en": None}
+    return dict(values)
+
+
+def _stored_values(stated: Mapping[str, Any]) -> dict[str, Any]:
+    """Reverse ``_stated_values``."""
+    if stated["legal_name_en"] is None:
+        return {**stated, "legal_name_en": stated["legal_name_zh"]}
+    return dict(stated)
+
+
 CHANGE_CATEGORIES: Mapping[str, Sequence[str]] = {
     "names": ("legal_name_zh", "legal_name_en"),
     "sectors": ("sectors",),
@@ -194,7 +227,8 @@ def history_with_changes(
     """Return a new history of a unit's details, with ``changes`` applied from ``valid_from``. It is sorted oldest
     first.
 
-    A field's new value carries forward into later rows, up to the first row that itself changed that field.
+    A field's new value carries forward into later rows, up to the first row that itself changed that field. A unit
+    without an English name has none after a renaming either.
     ``is_name_correction`` has no effect unless a name changes. Raises ``NameCorrectionScheduled``,
     ``ParticularsBackDated``, ``NothingChanged`` or ``ParticularsNotValid``.
     """
@@ -208,7 +242,12 @@ def history_with_changes(
     before = particulars_row_on(valid_from, history).particulars
     # Fields that an import left empty may stay empty.
     lacking = [name for name in OPTIONAL_IN_IMPORT if not getattr(before, name)]
-    after = Particulars.checked(**{**asdict(before), **changes}, may_lack=lacking)
+    stated_before = _stated_values(asdict(before), history)
+    requested = {**stated_before, **changes}
+    if requested["legal_name_en"] == before.legal_name_en == before.legal_name_zh:
+        requested["legal_name_en"] = None
+    stated = _stated_values(_stored_values(requested), history)
+    after = Particulars.checked(**_stored_values(stated), may_lack=lacking)
     if after == before:
         raise NothingChanged
 
@@ -224,15 +263,18 @@ def history_with_changes(
         )
     )
 
-    carried_forward = {name: getattr(after, name) for name in changes}
+    stated_after = _stated_values(asdict(after), history)
+    carried_forward = {name: stated_after[name] for name in changes}
     later_rows = [row for row in in_order if row.valid_from > valid_from]
     for row in later_rows:
+        values = _stated_values(asdict(row.particulars), history)
         carried_forward = {
             name: value
             for name, value in carried_forward.items()
-            if getattr(row.particulars, name) == getattr(before, name)
+            if values[name] == stated_before[name]
         }
-        new_history.append(replace(row, particulars=replace(row.particulars, **carried_forward)))
+        details = Particulars(**_stored_values(values | carried_forward))
+        new_history.append(replace(row, particulars=details))
     return new_history
 
 

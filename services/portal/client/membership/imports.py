@@ -50,6 +50,9 @@ class Import(Model):
     warnings: list[ListWarning] | None
     sheets: list[str] | None
     warning_counts: dict[str, int] | None
+    rows_unknown: int = 0
+    can_import_unknown_rows: bool = False
+    rows_listed_as_left: int = 0
 
 
 class RowRefusalReason(Text):
@@ -153,3 +156,7 @@ class ImportsApi(Endpoints):
     ) -> Import:
         body = {"answers": answers, "dry_run": dry_run, "acceded_on": acceded_on}
         return await self._send("POST", Import, "imports", id, "continuation", body=body)
+
+    async def check_unknown_rows(self, id: str, *, joins_today: bool, sector: str | None) -> Import:
+        body = {"joins_today": joins_today, "sector": sector}
+        return await self._send("POST", Import, "imports", id, "unknown-rows", body=body)

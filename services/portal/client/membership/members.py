@@ -100,6 +100,7 @@ class MembershipDetails(Model):
     awaited_correction: Correction | None
     not_handed_over_by: str | None = None
     succession: Succession | None = None
+    listed_as_left_at: datetime | None = None
 
 
 class Member(Named, Record):
@@ -333,6 +334,9 @@ class MembersApi(Endpoints):
 
     async def confirm_same_person(self, id: str) -> None:
         await self._request("POST", "members", id, "same-person")
+
+    async def dismiss_departure(self, id: str) -> None:
+        await self._request("POST", "members", id, "departure-dismissal")
 
     async def complete_takeover(self, id: str) -> None:
         await self._request("POST", "members", id, "takeover")

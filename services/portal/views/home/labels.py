@@ -20,6 +20,7 @@ TASKS = {
     "erasure": _lp("task", "Approve deleting a file"),
     "founding.publication_term": _lp("task", "Publish the convention"),
     "inspection.answer_term": _lp("task", "Submit a self-assessment"),
+    "listed_departure": _lp("task", "A list says that this member has left: record it"),
     "paper_instrument": _lp("task", "Record a signed instrument of accession"),
     "pending_act": _lp("task", "Approve or decline"),
     "promulgation.publication_term": _lp("task", "Publish the amendment"),

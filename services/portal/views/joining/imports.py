@@ -29,9 +29,9 @@ from services.portal.web.fields import (
     SelectField,
 )
 from services.portal.web.file_fields import FileField
-from services.portal.web.forms import FORM, Form
+from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, localized, pgettext
-from services.portal.web.page import Page, PublicPage
+from services.portal.web.page import Back, Page, PublicPage
 from services.portal.web.params import OptionalBool, OptionalDate
 from services.portal.web.progress import Stage, progress_line
 from shared.http.lists.paging import MAX_PAGE_SIZE
@@ -41,6 +41,28 @@ router = APIRouter()
 
 CONFLICTS = ("the unit has entered something else itself", "the register may have a newer one")
 """The problems of rows that a registrar can override after comparing both values."""
+
+JOINING_TIMES = {
+    "false": Option(
+        _l("Earlier: they are members that are missing from the register"),
+        _l("They get the joining dates in the list. No message is sent to the other members."),
+    ),
+    "true": Option(
+        _l("They join today"),
+        _l(
+            "For example, if they come from another association. All members get one message about them, "
+            "and any date in the list is kept as their original joining date."
+        ),
+    ),
+}
+UNKNOWN_ROWS = ActionTexts(
+    _l("Import the unknown rows as new members"),
+    _l(
+        "Only the rows that were not in the register are read. You see the result before you import."
+    ),
+    "",
+    button=_l("Check the list first"),
+)
 
 
 class ImportPreset(BaseModel):
@@ -73,21 +95,7 @@ class ImportForm(Form):
     )
     joins_today = RadioField(
         _l("When did these members join?"),
-        choices={
-            "false": Option(
-                _l("Earlier: they are members that are missing from the register"),
-                _l(
-                    "They get the joining dates in the list. No message is sent to the other members."
-                ),
-            ),
-            "true": Option(
-                _l("They join today"),
-                _l(
-                    "For example, if they come from another association. All members get one message about them, "
-                    "and any date in the list is kept as their original joining date."
-                ),
-            ),
-        },
+        choices=JOINING_TIMES,
         when=("has_changes", "false"),
     )
     sector = SelectField(
@@ -114,6 +122,11 @@ class ImportForm(Form):
             acceded_on=self.acceded_on.optional,
             seen=self.seen.value or None,
         )
+
+
+class UnknownRowsForm(Form):
+    joins_today = RadioField(_l("When did these members join?"), choices=JOINING_TIMES)
+    sector = SelectField(_l("Sector for rows without one"), required=False)
 
 
 @router.get("/members.xlsx")
@@ -185,6 +198,28 @@ async def continue_import(page: PublicPage, id: str) -> Response:
             return page.redirect(f"imports/{started.id}{query}")
 
     return await _render_report(page, job, form, questions)
+
+
+@router.api_route("/imports/{id}/unknown-rows", methods=FORM)
+async def check_unknown_rows(page: PublicPage, id: str) -> Response:
+    """Show or handle the form that checks the unknown rows of a list of changes as new members."""
+    page.require("registrar")
+    job, sectors = await asyncio.gather(page.api.imports.get(id), page.site.texts.sectors())
+    if not job.can_import_unknown_rows and page.formdata is None:
+        return page.redirect(f"imports/{id}")
+
+    form = await page.form(UnknownRowsForm)
+    form.sector.choices = {key: localized(name) for key, name in sectors.items()}
+    form.sector.is_omitted = not sectors
+
+    if await form.is_valid():
+        with form.sending() as api:
+            started = await api.imports.check_unknown_rows(
+                id, joins_today=form.joins_today.value == "true", sector=form.sector.value or None
+            )
+            return page.redirect(f"imports/{started.id}")
+
+    return await page.render_form(form, UNKNOWN_ROWS, Back(f"imports/{id}", _("List of changes")))
 
 
 async def _render_report(

@@ -75,6 +75,15 @@ ACTIONS = {
         _l("The written withdrawal has been cancelled."),
         button=_l("Keep the membership"),
     ),
+    "departure-dismissal": ActionTexts(
+        _l("It is still a member"),
+        _l(
+            "The task ends, and the member is not notified. Correct your list too, or its next import creates "
+            "the task again."
+        ),
+        _l("The task has been dismissed."),
+        button=_l("Dismiss the task"),
+    ),
     "merger": ActionTexts(
         _l("Record a merger"),
         _l(

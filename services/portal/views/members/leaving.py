@@ -204,6 +204,20 @@ async def record_dissolution(page: CurrentPage, id: str) -> Response:
     return await _render_termination(page, form, "dissolution", member)
 
 
+@router.api_route("/{id}/departure-dismissal", methods=FORM)
+async def dismiss_departure(page: CurrentPage, id: str) -> Response:
+    member = await page.api.members.get(id)
+    action = ACTIONS["departure-dismissal"]
+    form = await page.form(Form, member, "departure-dismissal")
+
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.members.dismiss_departure(id)
+            return page.redirect(f"members/{id}", action.done)
+
+    return await render_member_form(page, form, action, member)
+
+
 @router.api_route("/{id}/{action}", methods=FORM)
 async def confirm_action(page: CurrentPage, id: str, action: Confirmation) -> Response:
     """Confirm and carry out an action without input: cancelling a termination, or discarding or approving a correction."""

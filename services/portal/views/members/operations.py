@@ -13,6 +13,7 @@ OPERATIONS = {
     "retract_withdrawal": _l("Cancelled the withdrawal"),
     "record_withdrawal": _l("Recorded a written withdrawal"),
     "retract_recorded_withdrawal": _l("Cancelled a written withdrawal"),
+    "dismiss_departure": _l("Confirmed that the member has not left"),
     "merge_member": _l("Recorded a merger"),
     "retract_merger": _l("Cancelled a merger"),
     "dissolve_member": _l("Recorded a dissolution"),

@@ -101,14 +101,28 @@ def _name_and_sector_events(
 
     for position, (old, new) in enumerate(pairwise(entries), start=1):
         is_scheduled = position > last_in_effect
-        if old.name != new.name:
-            pairs = (old.legal_name_zh, new.legal_name_zh), (old.legal_name_en, new.legal_name_en)
-            notes = [f"{before} → {after}" for before, after in pairs if before != after]
+        english_notes = _english_name_notes(old, new)
+        if old.legal_name_zh != new.legal_name_zh:
+            notes = [f"{old.legal_name_zh} → {new.legal_name_zh}", *english_notes]
             title = _("Name corrected") if new.is_name_correction else _("Name changed")
-            yield TimelineEvent(new.valid_from, title, list(dict.fromkeys(notes)), is_scheduled)
+            yield TimelineEvent(new.valid_from, title, notes, is_scheduled)
+        elif english_notes:
+            title = _("English name changed")
+            yield TimelineEvent(new.valid_from, title, english_notes, is_scheduled)
 
         sector_names = _(", ").join(
             localized(sectors[key]) for key in new.sectors if key in sectors
         )
         if sector_names and old.sectors != new.sectors:
             yield TimelineEvent(new.valid_from, _("Sectors changed"), [sector_names], is_scheduled)
+
+
+def _english_name_notes(old: DatedNames, new: DatedNames) -> list[str]:
+    """Describe a change of the English name. One that repeats the Chinese name is none."""
+    before, after = (
+        "" if names.legal_name_en == names.legal_name_zh else names.legal_name_en
+        for names in (old, new)
+    )
+    if before == after:
+        return []
+    return [f"{before} → {after or '–'}" if before else str(after)]
