@@ -1,6 +1,7 @@
 """Queries for the contents of reports that can identify their authors."""
 
 from collections.abc import Collection
+from typing import NamedTuple
 
 from services.cases.docket.domain.matter import Matter
 from services.cases.docket.domain.reporters import Complaint, PostalSender
@@ -10,31 +11,36 @@ from shared.kernel.actor import Subject
 _AUTHORS_ACTIONS = ["filing", "tip", "response", "objection", "withdrawal"]
 """The entries that a report's author makes, or that an officer records for the author."""
 
+_RELATED_FILES = """ARRAY(
+    SELECT file_id FROM matters WHERE id IN (:matter, :file)
+    UNION SELECT source.file_id FROM matters AS filed JOIN matters AS source ON source.id = filed.source_id
+    WHERE filed.file_id = :file
+)"""
+"""SQL array of a matter's file, and of the files of the matters that led to its cases, also to merged ones."""
+
+_COMPLAINTS = f"""
+    SELECT m.id, s.name, s.postal_address, own.*, ARRAY(
+        SELECT holder FROM participants WHERE matter_id = m.id AND capacity IN ('reporter', 'informant')
+    ) AS authors, ARRAY(
+        SELECT x.title FROM exhibits AS x WHERE x.matter_id = m.id AND x.number = ANY (own.numbers)
+    ) AS titles
+    FROM matters AS m LEFT JOIN senders AS s ON s.matter_id = m.id, LATERAL (
+        SELECT array_agg(e.number) AS numbers,
+            array_agg(e.subject) FILTER (WHERE e.capacity IN ('reporter', 'informant')) AS subjects,
+            array_agg(concat_ws(E'\\n', e.text, (
+                SELECT string_agg(concat_ws(E'\\n', a ->> 'facts', a ->> 'citation'), E'\\n')
+                FROM jsonb_array_elements(CAST(e.details AS jsonb) -> 'allegations') AS a
+            ))) AS texts
+        FROM docket_entries AS e WHERE e.matter_id = m.id AND e.action = ANY (:actions)
+    ) AS own
+    WHERE m.id LIKE 'rpt%' AND m.file_id = ANY ({_RELATED_FILES})
+"""  # noqa: S608 - only constants are inserted
+
 
 async def complaints_behind(tx: Transaction, matter: Matter) -> list[Complaint]:
     """Return the reports in a matter's file, and in the files of the matters that led to its cases."""
     rows = await tx.rows(
-        """
-        SELECT m.id, s.name, s.postal_address, own.*, ARRAY(
-            SELECT holder FROM participants WHERE matter_id = m.id AND capacity IN ('reporter', 'informant')
-        ) AS authors, ARRAY(
-            SELECT x.title FROM exhibits AS x WHERE x.matter_id = m.id AND x.number = ANY (own.numbers)
-        ) AS titles
-        FROM matters AS m LEFT JOIN senders AS s ON s.matter_id = m.id, LATERAL (
-            SELECT array_agg(e.number) AS numbers,
-                array_agg(e.subject) FILTER (WHERE e.capacity IN ('reporter', 'informant')) AS subjects,
-                array_agg(concat_ws(E'\\n', e.text, (
-                    SELECT string_agg(concat_ws(E'\\n', a ->> 'facts', a ->> 'citation'), E'\\n')
-                    FROM jsonb_array_elements(CAST(e.details AS jsonb) -> 'allegations') AS a
-                ))) AS texts
-            FROM docket_entries AS e WHERE e.matter_id = m.id AND e.action = ANY (:actions)
-        ) AS own
-        WHERE m.id LIKE 'rpt%' AND m.file_id = ANY (ARRAY(
-            SELECT file_id FROM matters WHERE id IN (:matter, :file)
-            UNION SELECT source.file_id FROM matters AS filed JOIN matters AS source ON source.id = filed.source_id
-            WHERE filed.file_id = :file
-        ))
-        """,
+        _COMPLAINTS,
         matter=matter.id,
         file=matter.file_id,
         actions=_AUTHORS_ACTIONS,
@@ -70,13 +76,29 @@ async def copies_of_authors_files(
     return {row.id for row in rows}
 
 
-async def reported_in_file_of(tx: Transaction, matter_id: str) -> set[str]:
-    """Return the units that were reported in any matter of the same case file as ``matter_id``."""
+_UNITS = f"""
+    SELECT p.holder, p.capacity = 'reported' AS is_reported
+    FROM participants AS p JOIN matters AS m ON m.id = p.matter_id
+    WHERE p.capacity IN ('reporter', 'informant', 'reported') AND starts_with(p.holder, 'mem_')
+      AND m.file_id = ANY ({_RELATED_FILES})
+"""  # noqa: S608 - only constants are inserted
+
+
+class ReportedUnits(NamedTuple):
+    """The ids of the units that have filed reports, and of those that the reports accuse."""
+
+    reporters: set[str]
+    reported: set[str]
+
+
+async def units_behind(tx: Transaction, matter: Matter) -> ReportedUnits:
+    """Return the units in the same reports as ``complaints_behind``."""
     rows = await tx.rows(
-        """
-        SELECT p.holder FROM participants AS p JOIN matters AS m ON m.id = p.matter_id
-        WHERE p.capacity = 'reported' AND m.file_id = (SELECT file_id FROM matters WHERE id = :id)
-        """,
-        id=matter_id,
+        _UNITS,
+        matter=matter.id,
+        file=matter.file_id,
     )
-    return {row.holder for row in rows}
+    return ReportedUnits(
+        reporters={row.holder for row in rows if not row.is_reported},
+        reported={row.holder for row in rows if row.is_reported},
+    )

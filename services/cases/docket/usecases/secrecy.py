@@ -17,10 +17,9 @@ from services.cases.docket.errors import NamesSecretUnit
 from services.cases.docket.store.complaints import (
     complaints_behind,
     copies_of_authors_files,
-    reported_in_file_of,
+    units_behind,
 )
 from services.cases.docket.store.documents import Exhibit
-from services.cases.docket.store.matters import reporters_in
 from services.cases.docket.store.roster import names_of
 from shared.db.transaction import Transaction
 
@@ -40,23 +39,21 @@ async def check_secrecy(
     reporter. If a case concerns an abusive report, members must not learn which unit was reported. For ``confirmed``, see
     ``check_contact_details``.
     """
-    # A file is a case with its reports. The source is the matter that led to this one, and may be in another file.
-    reporters = await reporters_in(tx, [matter.file_id], matter.source_id)
+    reporters, reported = await units_behind(tx, matter)
     reading_units = _reading_units(matter, readers)
 
     secret = reporters - reading_units
     if action in READ_BY_ALL_MEMBERS:
         # These units became respondents only because the accused unit merged into them.
         secret |= successors_in(matter)
+        # In a case about an abusive report, hide the unit that the report accused.
+        secret |= reported - reading_units
     if hides_respondent(matter, action):
         secret |= {
             participant.holder
             for participant in matter.participants
             if participant.capacity is Capacity.RESPONDENT
         }
-    if action in READ_BY_ALL_MEMBERS and matter.source_id:
-        # In a case about an abusive report, the source is that report: hide the unit that it accused.
-        secret |= await reported_in_file_of(tx, matter.source_id) - reading_units
 
     await check_unit_names(tx, secret, reading_units - secret, content)
     await check_personal_details(

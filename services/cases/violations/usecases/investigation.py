@@ -36,6 +36,7 @@ from services.cases.docket.usecases.docket import (
     EntryContent,
     act,
     add_system_entry,
+    check_disclosures,
     enter,
     leave,
     lock_referenced_matter,
@@ -93,6 +94,12 @@ async def join_cases(
         raise NotServed
 
     matter = await act(tx, matter, Action.JOINING, actor, content)
+
+    # The reasons must not reveal the authors of the other case's reports either.
+    readers = matter.readers_of(Action.JOINING, content.payload)
+    if Capacity.RESPONDENT in readers:
+        as_merged = replace(matter, file_id=other.file_id)
+        await check_disclosures(tx, as_merged, Action.JOINING, readers, content)
 
     for procedure in (REPORT, VIOLATION_CASE):
         for moved_id in await matters_in_file(tx, case_id, procedure):
