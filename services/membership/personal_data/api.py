@@ -107,7 +107,7 @@ class ContactPersonOut(View):
 
     id: str
     name: Annotated[
-        str | None, Field(description="Null if the phone numbers were stored without a name.")
+        str | None, Field(description="Null if the phone number was stored without a name.")
     ]
     phones: Annotated[list[str], Field(description="The person's phone numbers.")]
     is_chosen: Annotated[bool, Field(description="Whether the request concerns this person.")]

@@ -4,6 +4,7 @@ A name, an address or a phone number recurs in several versions of a member's de
 them is, and it is erased from all of them.
 """
 
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
@@ -22,8 +23,15 @@ class ContactValue(NamedTuple):
 
     @classmethod
     def of(cls, field: str, text: str) -> "ContactValue":
-        key = "".join(filter(str.isdigit, text)) if field == PHONE else comparison_key(text)
-        return cls(field, key)
+        if field != PHONE:
+            return cls(field, comparison_key(text))
+        return cls(field, "".join(filter(str.isdigit, text.removeprefix("+86"))))
+
+    def is_shown_by(self, other: "ContactValue") -> bool:
+        """Check whether ``other`` has this value. A phone number can recur with an area code, or beside another one."""
+        if self.field == other.field == PHONE:
+            return self.key in other.key
+        return self == other
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -72,16 +80,17 @@ def values_in(held: HeldData) -> set[ContactValue]:
 
 def held_contacts(versions: Sequence[ContactVersion]) -> Iterator[HeldData]:
     """Yield each field of each version. ``versions`` must have all versions of their members."""
-    present = set()
+    present: defaultdict[str, set[ContactValue]] = defaultdict(set)
     for version in versions:
         if version.is_present:
-            present |= {(version.member_id, value) for value in version.values}
+            present[version.member_id] |= version.values
         if version.shown_person:
-            present.add((version.member_id, ContactValue.of(PERSON, version.shown_person)))
+            present[version.member_id].add(ContactValue.of(PERSON, version.shown_person))
 
     for version in versions:
         for field, text in version.texts.items():
-            is_present = (version.member_id, ContactValue.of(field, text)) in present
+            value = ContactValue.of(field, text)
+            is_present = any(map(value.is_shown_by, present[version.member_id]))
             yield HeldData(
                 place=DataLocation(PlaceKind.CONTACT, version.member_id, version.version, field),
                 path=f"members/{version.member_id}",

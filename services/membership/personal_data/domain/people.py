@@ -17,7 +17,7 @@ from shared.kernel.personal import KeptBecause, PersonalDataFinding, PlaceKind
 
 @dataclass(slots=True)
 class ContactPerson:
-    """A person who has used a mailbox. ``name`` is None for the phone numbers that were stored without a name.
+    """A person who has used a mailbox. Each phone number without a name counts as a person whose ``name`` is None.
 
     ``ids`` refer to the versions and mandates that have the person's data. Any of them identifies the person.
     """
@@ -58,7 +58,7 @@ class FoundData:
             phone = version.value(PHONE) if self._has_own_phone(version) else None
             if phone or PERSON in version.texts:
                 new_person = ContactPerson(version.texts.get(PERSON))
-                person = people.setdefault(version.value(PERSON), new_person)
+                person = people.setdefault(version.value(PERSON) or phone, new_person)
                 person.ids.append(f"{version.member_id}-{version.version}")
                 person.member_ids.add(version.member_id)
                 if phone:
@@ -94,8 +94,7 @@ class FoundData:
         has_erased_person = any(
             version.was_erased and PERSON not in version.texts for version in self._at_mailbox
         )
-        has_named_person = any(person.name for person in self.people)
-        return len(self.people) > 1 or (has_erased_person and has_named_person)
+        return len(self.people) + has_erased_person > 1
 
     @property
     def awaits_choice(self) -> bool:
