@@ -219,6 +219,41 @@ async def test_the_author_of_a_url_stays_known_unless_the_url_was_changed_since(
     ]
 
 
+async def test_the_only_person_who_has_set_up_a_webhook_becomes_its_author(old):
+    acts = {
+        "alone": [("register", "li"), ("change", "li"), ("enable", "wang")],
+        "before_the_log": [("change", "li")],
+        "by_a_system": [("register", "system")],
+        "by_two": [("register", "li"), ("change", "wang")],
+        "earlier_membership": [("register", "former")],
+    }
+    for id, steps in acts.items():
+        await add_endpoint(old, id, "https://unit.example/hook")
+        for verb, name in steps:
+            await old.execute(
+                "INSERT INTO acts (id, at, subject, roles, operation, resource)"
+                " VALUES (gen_random_uuid(), now(), $1, '{}', $2, $3)",
+                f"https://issuer.example {name}",
+                f"{verb}_endpoint",
+                f"/v1/webhook-endpoints/{id}",
+            )
+    await old.execute("""
+        UPDATE webhook_endpoints SET member_id = 'member';
+        INSERT INTO roster_periods (period_id, entered_version, left_version, member_id, opened_on)
+        VALUES ('earlier', 1, 2, 'member', '2020-01-01'), ('latest', 3, NULL, 'member', '2022-01-01');
+        INSERT INTO roster_mandates (representative_id, member_id, period_id, subject, scopes, valid_from)
+        SELECT name, 'member', CASE name WHEN 'former' THEN 'earlier' ELSE 'latest' END,
+               'https://issuer.example ' || name, '{circulars}', now()
+        FROM unnest(ARRAY['li', 'wang', 'system', 'former']) AS name;
+        INSERT INTO machine_mandates VALUES ('system')
+    """)
+
+    await old.upgrade()
+
+    query = "SELECT id, url_set_by, author FROM webhook_endpoints WHERE author IS NOT NULL"
+    assert await old.rows(query) == [("alone", "person", "https://issuer.example li")]
+
+
 @pytest.mark.parametrize(
     ("read_by", "acknowledged_by", "expected"),
     [("li", "li", (False, True)), ("wang", "li", (True, True)), ("wang", "wang", (True, False))],

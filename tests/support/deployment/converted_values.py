@@ -74,7 +74,7 @@ CONVERSIONS = (
         where="read_by IN (SELECT subject FROM acts WHERE operation = 'enter_reply')",
     ),
     Conversion("webhook_endpoints", ("authored_url",)),  # replaced by url_set_by
-    Conversion("webhook_endpoints", ("author_system",)),  # renamed to author
+    Conversion("webhook_endpoints", ("author_system",)),  # renamed to author, and filled from acts
     Conversion("disconnected_systems"),  # rows waited for ten seconds
     Conversion("webhook_endpoints", where=f"id IN ({DISABLED_ADDRESSES})"),
     Conversion("webhook_queues", where=f"endpoint_id IN ({DISABLED_ADDRESSES})"),
