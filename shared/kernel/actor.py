@@ -6,6 +6,7 @@ from typing import Final, Literal
 
 from shared.kernel.addresses import is_mail_address
 from shared.kernel.errors import NotFound
+from shared.kernel.versions import ReadPosition
 
 
 class Role(StrEnum):
@@ -127,6 +128,7 @@ class Actor:
     - ``only_case``: the case that two officers have appointed the caller to. Only the routes that show such a case look
       it up.
     - ``only_reads``: True for a system that was admitted through the read-only permission ``READS_ALL``.
+    - ``has_read``: what the caller had read before writing, if the request says so. Only the routes of matters set it.
     """
 
     subject: Subject | None = None
@@ -137,6 +139,7 @@ class Actor:
     has_left: bool = False
     only_case: str | None = None
     only_reads: bool = False
+    has_read: ReadPosition | None = None
 
     @property
     def is_signed_in(self) -> bool:

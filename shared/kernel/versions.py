@@ -1,5 +1,8 @@
 """Optimistic locking: checking a resource's version against the version that the caller expects."""
 
+from dataclasses import dataclass
+from datetime import datetime
+
 from shared.kernel.errors import Refusal
 from shared.kernel.text import Text
 
@@ -25,3 +28,12 @@ class ExpectedVersions:
 
 ANY_VERSION = ExpectedVersions()
 NO_VERSION = ExpectedVersions(frozenset())
+
+
+@dataclass(frozen=True, slots=True)
+class ReadPosition:
+    """How far a caller has read: ``version`` of the resource, and related resources as they were at ``related_at``."""
+
+    resource_id: str
+    version: int
+    related_at: datetime | None = None

@@ -39,6 +39,8 @@ BLANK_IN_WRITES = {
     "decide_case effective_on": AFTER_APPEAL,
     "reconsider_case effective_on": AFTER_APPEAL,
     "reconsider_case readmitted_from": "a readmission is refused",
+    "review_term postpone_to": "the date stays as it is",
+    "review_line postpone_to": "the date stays as it is",
     "open_inspection due_on": "the rulebook's period",
     # amendments
     "import_text in_force_on": "valid_on. Without both, a signed text is refused",

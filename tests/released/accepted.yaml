@@ -237,3 +237,13 @@
     new: |2-
               today = (await self.officer(2).get("/v1/register"))["as_of"]
               body = {"text": REASONS, "measure": measure, "effective_on": today if measure == "cancellation" else None}
+
+- check: errors
+  changelog: "with `conduct_in_future`"
+  differences:
+  - POST /v1/* can answer 422 conduct_in_future
+
+- check: errors
+  changelog: "can answer `postponement_not_possible`"
+  differences:
+  - POST /v1/*/review can answer 422 postponement_not_possible

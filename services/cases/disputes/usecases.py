@@ -42,6 +42,7 @@ from services.cases.officers.usecases import (
 from services.cases.reports.errors import NotMembers
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, member_of, subject_of
+from shared.kernel.versions import ExpectedVersions
 
 
 async def file_dispute(
@@ -97,14 +98,21 @@ async def make_offer(
 
 
 async def accept_offer(
-    tx: Transaction, dispute_id: str, actor: Actor, offer: int, text: str | None = None
+    tx: Transaction,
+    dispute_id: str,
+    actor: Actor,
+    offer: int,
+    text: str | None,
+    expected: ExpectedVersions,
 ) -> Matter:
     """Accept a settlement offer. Once all addressees have accepted, the dispute is fully or partly settled.
 
     Raises ``ActsForBothSides`` if the caller also acted for another party and ``text`` gives no explanation.
     """
     content = EntryContent(payload=Acceptance(offer))
-    matter = await enter(tx, dispute_id, Action.ACCEPTANCE, actor, replace(content, text=text))
+    matter = await enter(
+        tx, dispute_id, Action.ACCEPTANCE, actor, replace(content, text=text), expected
+    )
     check_accepts_for_one_side(matter, subject_of(actor), member_of(actor), text)
 
     settlement = settlement_action(matter, open_offer(matter, offer, actor.member_id))
@@ -154,9 +162,11 @@ async def take_mediation(
     return matter
 
 
-async def challenge_mediator(tx: Transaction, dispute_id: str, actor: Actor) -> Matter:
+async def challenge_mediator(
+    tx: Transaction, dispute_id: str, actor: Actor, expected: ExpectedVersions
+) -> Matter:
     """Remove the mediator at a party's request, so that another mediator can take the dispute."""
-    matter = await enter(tx, dispute_id, Action.CHALLENGE, actor)
+    matter = await enter(tx, dispute_id, Action.CHALLENGE, actor, expected=expected)
     for mediator in matter.holders_of(Capacity.MEDIATOR):
         matter = await leave(tx, matter, mediator)
         matter = await join(tx, matter, POOL, Capacity.MEDIATOR_POOL)
@@ -164,13 +174,17 @@ async def challenge_mediator(tx: Transaction, dispute_id: str, actor: Actor) -> 
 
 
 async def withdraw_from_dispute(
-    tx: Transaction, dispute_id: str, actor: Actor, content: EntryContent[ActionInput]
+    tx: Transaction,
+    dispute_id: str,
+    actor: Actor,
+    content: EntryContent[ActionInput],
+    expected: ExpectedVersions,
 ) -> Matter:
     """Withdraw the caller's unit from a dispute, which ends if only one party remains.
 
     The unit can still see the earlier docket entries.
     """
-    matter = await enter(tx, dispute_id, Action.WITHDRAWAL, actor, content)
+    matter = await enter(tx, dispute_id, Action.WITHDRAWAL, actor, content, expected)
     matter = await leave(tx, matter, member_of(actor))
     return await follow_party_change(tx, matter)
 

@@ -18,7 +18,12 @@ from services.cases.docket.domain.document import MAX_DOCUMENT_BYTES
 from services.cases.docket.domain.expulsion import proposed_effective_date
 from services.cases.docket.domain.lifecycle import Action, Capacity, Procedure
 from services.cases.docket.domain.matter import Matter
-from services.cases.docket.domain.procedures import INSPECTION, VIOLATION_CASE, procedure_of
+from services.cases.docket.domain.procedures import (
+    ASSESSMENT,
+    INSPECTION,
+    VIOLATION_CASE,
+    procedure_of,
+)
 from services.cases.docket.errors import CaseWaits, DocumentErased, NamesSecretUnit, WrongCapacity
 from services.cases.docket.schemas.bodies import EraseDocument, Statement
 from services.cases.docket.schemas.callers import find_callers
@@ -47,6 +52,7 @@ from shared.http.context import RequestContext
 from shared.http.declarations import declares
 from shared.http.dependencies import CurrentReader, id_path
 from shared.http.lists.paging import CurrentPager, Page
+from shared.http.responses.etags import read_position, set_version
 from shared.http.responses.files import FILE_BODY, FILE_RESPONSE, download
 from shared.http.route import ServiceRoute
 from shared.http.routes.document_numbers import DocumentNumberQuery
@@ -152,7 +158,8 @@ class CasesContext(RequestContext):
     settings: CasesSettings
 
     def __init__(self, request: Request, response: Response, db: Reader, actor: Actor) -> None:
-        super().__init__(request, response, db, actor)
+        has_read = read_position(request, request.path_params.get("id", ""))
+        super().__init__(request, response, db, replace(actor, has_read=has_read))
         self._represented = service_state(request.app).service.represented
 
     async def views_of(self, rows: Sequence[Any], procedure: Procedure) -> list[MatterOut]:
@@ -206,7 +213,8 @@ class CasesContext(RequestContext):
             unreachable = await without_access(self.db, _notified_members(view))
             view = view.model_copy(update={"without_access": unreachable})
 
-        return self.versioned(view, view.version)
+        set_version(self._response, view.version, row.file_updated_at)
+        return view
 
 
 def _notified_members(view: MatterOut) -> list[str]:
@@ -324,6 +332,7 @@ def _list_route(procedure: Procedure) -> Callable[..., Any]:
                 CallerTraits.of(ctx.actor),
                 frozenset(active_filters),
                 by_last_day=sort == "last_day",
+                of_assessments=procedure is ASSESSMENT,
             ),
             lambda row: row,
             **kind_params(procedure),

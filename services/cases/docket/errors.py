@@ -371,6 +371,16 @@ class DayUnknown(Invalid):
     places = ("/watched_day",)
 
 
+class PostponementNotPossible(Invalid):
+    """The new date must be today or later, and differ from the present one. Only a commitment in a dispute that is not
+    reported as fulfilled in the same request can be postponed.
+    """
+
+    zh = "新的履行期限不得早于今天，也不能与现有期限相同。只有争议中的限期事项可以改期，且不能同时报告为已履行。"
+    title = Text("不能改为该日期", "The commitment cannot be moved to this date")
+    places = ("/postpone_to",)
+
+
 class ReceiptOutOfRange(Invalid):
     """The day of receipt must be between ``earliest_on``, the day of the step that the letter answers, and
     ``latest_on``.

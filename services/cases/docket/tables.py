@@ -99,6 +99,8 @@ docket_entries = Table(
     Column("digest", String(64), nullable=False, comment="SHA-256 of the salt and the content"),
     Column("head", String(64), nullable=False, comment="Head of the hash chain with this entry"),
     Column("in_dispute", Boolean, Computed("matter_id LIKE 'dsp%'", persisted=True)),
+    Column("read_up_to", Integer, comment="The last entry that the author could see, if known"),
+    Column("file_read_at", Instant, comment="The same for the file's other matters, as a time"),
     UniqueConstraint("matter_id", "number", "in_dispute"),
     CheckConstraint(
         "matter_id NOT LIKE 'dsp%' OR NOT visible_to && '{organ,members,authority}'",

@@ -204,6 +204,14 @@ class ResultOut(View):
         bool,
         Field(description="True if you get this earlier edition without its member and texts."),
     ]
+    ended_on: Annotated[
+        date | None,
+        Field(description="The day on which the cancellation ended the membership, once it has."),
+    ] = None
+    upheld_on: Annotated[
+        date | None,
+        Field(description="The day on which a review after this edition upheld the decision."),
+    ] = None
 
 
 class BlockResult(Body):

@@ -42,3 +42,11 @@ class OutsideMembership(Invalid):
     zh = "所述行为均发生在该单位不是成员期间，或者公约施行之前（第二十二条）。"
     title = Text("所述行为不适用本公约", "The conduct is not covered by the convention")
     places = ("/allegations",)
+
+
+class ConductInFuture(Invalid):
+    """The first day of the conduct is later than today. Check the year."""
+
+    zh = "行为的开始日期不得晚于今天，请核对年份。"
+    title = Text("开始日期晚于今天", "The conduct starts in the future")
+    places = ("/allegations",)

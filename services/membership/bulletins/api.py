@@ -26,7 +26,6 @@ from shared.http.strict import Body, Day, Prose
 from shared.kernel.errors import NotFound
 from shared.kernel.headers import prefers
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
-from shared.kernel.versions import Outdated
 
 register_router = APIRouter(prefix="/v1/register", tags=["register"], route_class=ServiceRoute)
 
@@ -314,7 +313,7 @@ async def read_bulletin(
     status_code=201,
     summary="Publish a correction to a bulletin of membership changes",
 )
-@declares(EditionUnknown, NotFound, Outdated)
+@declares(EditionUnknown, NotFound)
 async def publish_erratum(number: Number, body: PublishErratum, ctx: CurrentContext) -> BulletinOut:
     """Publishes an erratum as a new numbered edition. The corrected edition is unchanged and lists the erratum in
     `errata`.

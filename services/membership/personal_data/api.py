@@ -46,7 +46,6 @@ from shared.kernel.actor import Role
 from shared.kernel.errors import NotFound
 from shared.kernel.lifecycle import NotAllowedNow
 from shared.kernel.personal import PersonalDataFinding
-from shared.kernel.versions import Outdated
 
 ANYBODY = [Depends(SIGNED_IN)]
 RequestId = Annotated[str, id_path("drq")]
@@ -286,7 +285,7 @@ async def choose_request_person(
     summary="Delete a person's data",
     responses=PENDING_APPROVAL,
 )
-@declares(Outdated, PersonNotChosen, approval=True)
+@declares(PersonNotChosen, approval=True)
 async def delete_personal_data(request_id: RequestId, ctx: CurrentContext) -> DeletionRequestOut:
     """Carry out a deletion request by deleting the person's data that does not have to be retained.
 

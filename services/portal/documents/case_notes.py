@@ -55,7 +55,7 @@ def letter_annotations(issued: CaseAtIssue, since: CaseSinceIssue) -> Annotation
         notes += _letters_in_error(issued)
         notes += _day_of_cancellation(issued, since, moves)
         notes += _reviews_of_ruling(issued, since.entries)
-        notes += _ending_after_review(issued, since.entries)
+        notes += _end_of_membership(issued, since.entries)
         if any(entry.details.outcome in ("replaced", "annulled") for entry in since.entries):
             remark = _("Changed or set aside by a later decision")
     elif issued.kind in ("service", "findings") and (end := _end_of_notice(issued, since.entries)):
@@ -196,16 +196,16 @@ def _reviews_of_ruling(issued: CaseAtIssue, later: Sequence[CaseEntry]) -> Itera
         yield Note(effects[-1].entered_at, text)
 
 
-def _ending_after_review(issued: CaseAtIssue, later: Sequence[CaseEntry]) -> Iterator[Note]:
-    """Note the day on which the membership ended after a review, unless the ruling states that day."""
-    is_reviewed = issued.kind == "reconsideration"
+def _end_of_membership(issued: CaseAtIssue, later: Sequence[CaseEntry]) -> Iterator[Note]:
+    """Note the day on which the membership ended, after a review or if the ruling names no day."""
+    needs_note = issued.kind == "reconsideration" or issued.effective_on is None
     ending = None
     for entry in later:
-        is_reviewed = is_reviewed or entry.action == "reconsideration"
+        needs_note = needs_note or entry.action == "reconsideration"
         is_undone = entry.details.stay == "granted" or entry.details.cancellation == "never_ceased"
         if is_undone:
             ending = None
-        elif entry.action == "effect" and is_reviewed:
+        elif entry.action == "effect" and needs_note:
             ending = entry
 
     if issued.measure != "cancellation" or ending is None:

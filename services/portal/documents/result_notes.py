@@ -36,7 +36,12 @@ def result_annotations(
     The notes come before the text if the result has a remark, such as "under appeal": the text alone would mislead.
     """
     later = [edition for edition in editions if edition.edition > result.edition]
-    notes = [*_developments(result), *_replacements(result, later), *other_notes]
+    notes = [
+        *_developments(result),
+        *_conclusion(result),
+        *_replacements(result, later),
+        *other_notes,
+    ]
 
     remark = standing_label(result.developments, formats.day)
     if later:
@@ -63,6 +68,13 @@ def _developments(result: Result) -> Iterator[Note]:
     for development in result.developments:
         if development.kind in texts:
             yield Note(development.on, texts[development.kind])
+
+
+def _conclusion(result: Result) -> Iterator[Note]:
+    if result.upheld_on:
+        yield Note(result.upheld_on, _("The decision has been upheld on review."))
+    if result.ended_on:
+        yield Note(result.ended_on, _("The membership ended on this day."))
 
 
 def _replacements(result: Result, later: Sequence[Result]) -> Iterator[Note]:

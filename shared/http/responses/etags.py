@@ -3,6 +3,7 @@
 import hashlib
 import re
 from collections.abc import Sequence
+from datetime import UTC, datetime, timedelta
 from typing import Annotated
 
 from fastapi import Depends, Header, Request, Response
@@ -10,9 +11,11 @@ from fastapi import Depends, Header, Request, Response
 from shared.http.declarations import declares
 from shared.http.errors.problems import PreconditionRequired
 from shared.http.state import state_of
-from shared.kernel.versions import ANY_VERSION, NO_VERSION, ExpectedVersions, Outdated
+from shared.kernel.versions import ANY_VERSION, NO_VERSION, ExpectedVersions, Outdated, ReadPosition
 
-_ETAG = re.compile(r'^(?:W/)?"(\d{1,9})-[^"]+"$')
+_ETAG = re.compile(r'^(?:W/)?"(\d{1,9})-(?:(\d{1,17})-)?[^"]+"$')
+_EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
+_MICROSECOND = timedelta(microseconds=1)
 _GZIP = "gzip"
 """The suffix added to the ETag of a compressed response."""
 
@@ -28,9 +31,23 @@ BODY_HEADERS = ("content-type", "content-length")
 RawHeaders = Sequence[tuple[bytes, bytes]]
 
 
-def set_version(response: Response, version: int) -> None:
-    """Put the resource's version in the response's ``ETag``, so that clients can send it in ``If-Match``."""
-    response.headers["ETag"] = f"{version}-"
+def set_version(response: Response, version: int, related_at: datetime | None = None) -> None:
+    """Put the resource's version in the response's ``ETag``, so that clients can send it in ``If-Match``.
+
+    ``related_at`` is the time of the latest change to related resources. No precondition compares it.
+    """
+    related = f"{(related_at - _EPOCH) // _MICROSECOND}-" if related_at else ""
+    response.headers["ETag"] = f"{version}-{related}"
+
+
+def read_position(request: Request, resource_id: str) -> ReadPosition | None:
+    """Return what ``set_version`` put in the ETag that the request sends in ``If-Match``, if it sends one."""
+    match = _ETAG.match(request.headers.get("If-Match", "").strip())
+    if match is None:
+        return None
+
+    related_at = _EPOCH + int(match[2]) * _MICROSECOND if match[2] else None
+    return ReadPosition(resource_id, int(match[1]), related_at)
 
 
 def add_etag(response: Response) -> None:

@@ -45,7 +45,7 @@ UPHELD = entry("reconsideration", "04-11", outcome="confirmed")
 ENDED = entry("effect", "04-11", outcome="ended", effective_on="2027-04-11")
 
 
-def notes_on_ruling(docket, later, *, appeal_by=APPEAL_BY):
+def notes_on_ruling(docket, later, *, appeal_by=APPEAL_BY, stated_day=EXPELLED_FROM):
     """Return the notes on the last entry of ``docket``. ``appeal_by`` is today's deadline to appeal."""
     due_on = APPEAL_BY if docket[-1] is DECISION else None
     issued = CaseAtIssue(
@@ -59,7 +59,7 @@ def notes_on_ruling(docket, later, *, appeal_by=APPEAL_BY):
         charges=[],
         measure="cancellation",
         due_on=due_on,
-        effective_on=EXPELLED_FROM,
+        effective_on=stated_day,
         by_post={},
         merged_statements=[],
     )
@@ -72,6 +72,12 @@ def notes_on_ruling(docket, later, *, appeal_by=APPEAL_BY):
         changes_elsewhere=[],
     )
     return letter_annotations(issued, since).notes
+
+
+def test_a_decision_that_names_no_day_notes_when_the_membership_ended():
+    notes = notes_on_ruling([DECISION], [ENDED], stated_day=None)
+
+    assert "End of membership: 11 April 2027" in str(notes)
 
 
 @pytest.mark.parametrize(

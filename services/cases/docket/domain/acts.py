@@ -145,6 +145,19 @@ class OfferRefusal(ActionInput):
     offer: int
 
 
+@dataclass(frozen=True, slots=True)
+class CommitmentReport(ActionInput):
+    """Payload of the ``reminder`` in which a party or the mediator reports on the commitment ``watched_day``.
+
+    With ``postpone_to``, it proposes or agrees to a new day. The entry with the last agreement has ``postponed_from``.
+    """
+
+    watched_day: str
+    is_done: bool
+    postpone_to: date | None = None
+    postponed_from: date | None = None
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Takeover(ActionInput):
     """Base class of the payloads that assign an officer or mediator to a matter.

@@ -1,6 +1,7 @@
 """Defines submissions: the later entries in a matter that come from outside the association."""
 
-from datetime import date
+from dataclasses import dataclass
+from datetime import date, datetime
 from zoneinfo import ZoneInfo
 
 from services.cases.docket.domain.lifecycle import (
@@ -18,6 +19,7 @@ from services.cases.docket.domain.procedures import (
     VIOLATION_CASE,
 )
 from shared.kernel.time_limits import civil_day
+from shared.kernel.versions import ReadPosition
 
 SENDERS = frozenset({Capacity.PARTY, Capacity.REPORTER, Capacity.INFORMANT, Capacity.RESPONDENT})
 """The capacities in which members and citizens write in a dispute, a report or a case."""
@@ -70,3 +72,33 @@ def first_entry_of_sender_on(matter: Matter, day: date, zone: ZoneInfo) -> int:
         for entry in matter.entries
         if (entry.member_id or entry.subject) == sender and civil_day(entry.entered_at, zone) == day
     )
+
+
+@dataclass(frozen=True, slots=True)
+class SeenByAuthor:
+    """How much of a file the author of an entry could see. The entry answers only the submissions in that part.
+
+    ``read_up_to`` is an entry number in the same docket, and ``file_read_at`` a time in the file's other dockets. None
+    stands for everything before the entry.
+    """
+
+    read_up_to: int | None = None
+    file_read_at: datetime | None = None
+
+
+def seen_by_author(
+    matter: Matter, action: Action, has_read: ReadPosition | None, *, is_from_outside: bool
+) -> SeenByAuthor:
+    """Return what the author of a matter's next entry could see."""
+    # A mediator cannot read a dispute before taking it.
+    if matter.procedure is DISPUTE and action is Action.ASSIGNMENT:
+        beginnings = (entry.number for entry in matter.entries if entry.action is Action.MEDIATION)
+        return SeenByAuthor(read_up_to=max(beginnings, default=0))
+
+    read_up_to = None
+    if has_read and has_read.resource_id == matter.id:
+        read_up_to = min(has_read.version, matter.version)
+
+    if is_from_outside:  # an external person cannot read the reports
+        return SeenByAuthor(read_up_to, matter.created_at)
+    return SeenByAuthor(read_up_to, has_read.related_at if has_read else None)

@@ -19,6 +19,7 @@ class Common:
 
     ``document_number`` is the office's own number for the document that the entry issues. A ``reminder`` with
     ``watched_day`` reports on a dated commitment: ``words`` is its text, and ``is_done`` says whether it was met.
+    With ``postpone_to``, it proposes or agrees to a new date, which applies from the entry that has ``postponed_from``.
     ``settlements`` and ``broken_terms`` quote an earlier dispute that a new matter follows. ``received_on`` marks a
     member's letter that a case officer recorded, and ``is_in_time`` says whether it arrived before its deadline ended.
     ``present_parties`` lists the parties to a dispute at the time of an offer. After a merger, ``party_order`` lists
@@ -52,6 +53,8 @@ class Common:
     removed_decider: Subject | None = None
     as_issued: IssuedDates | None = None
     names_cleared_member: bool | None = None
+    postpone_to: date | None = None
+    postponed_from: date | None = None
 
 
 def _reference(kind: type) -> dict[str, str]:

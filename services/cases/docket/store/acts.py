@@ -8,6 +8,7 @@ from services.cases.docket.domain.acts import (
     INPUT_TYPES,
     ActionInput,
     Answer,
+    CommitmentReport,
     Conduct,
     Decision,
     ErrorMark,
@@ -19,7 +20,7 @@ from services.cases.docket.domain.acts import (
 )
 from services.cases.docket.domain.lifecycle import Action
 from services.cases.docket.domain.papers import IssuedDates
-from services.cases.docket.domain.procedures import ASSESSMENT, procedure_of
+from services.cases.docket.domain.procedures import ASSESSMENT, DISPUTE, procedure_of
 from shared.db.base import ValueJson
 
 S = TypeVar("S")
@@ -27,6 +28,7 @@ _JSON = {
     kind: ValueJson(kind)
     for kind in (
         ActionInput,
+        CommitmentReport,
         Conduct,
         ErrorMark,
         IssuedDates,
@@ -36,6 +38,7 @@ _JSON = {
 }
 _OMIT_IF_EMPTY: Mapping[type[ActionInput], tuple[str, ...]] = {
     Answer: ("provisions", "measure"),
+    CommitmentReport: ("postpone_to", "postponed_from"),
     Decision: ("findings",),
     Reconsideration: ("findings", "measure", "effective_on"),
     Offer: ("commitments",),
@@ -72,6 +75,8 @@ def payload_in(matter_id: str, action: Action, details: Mapping[str, Any] | None
         kind = ErrorMark
     elif details and "received_on" in details and procedure_of(matter_id) is ASSESSMENT:
         kind = RecordedAnswer
+    elif details and "watched_day" in details and procedure_of(matter_id) is DISPUTE:
+        kind = CommitmentReport
     payload: ActionInput = _JSON[kind].value_of(details or {})
     return payload
 

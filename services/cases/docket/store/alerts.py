@@ -156,12 +156,13 @@ _OPEN_SUBMISSIONS = text(
     WHERE file.status IN ({sql_literals(HANDLED_STATUSES)}) AND NOT EXISTS (
         SELECT FROM matters AS other JOIN docket_entries AS reply ON reply.matter_id = other.id
         WHERE other.file_id = file.id AND reply.subject IS NOT NULL AND NOT {_is_submission("reply")}
-          AND CASE WHEN other.id = m.id THEN reply.number > latest.number ELSE reply.entered_at > latest.entered_at END)
+          AND CASE WHEN other.id = m.id THEN coalesce(reply.read_up_to, reply.number) >= latest.number
+              ELSE reply.entered_at > latest.entered_at AND coalesce(reply.file_read_at >= latest.entered_at, true) END)
     ORDER BY latest.entered_at
     """  # noqa: S608 - constants
 )
 
 
 async def open_submissions(db: Reader) -> list[OpenSubmission]:
-    """Return the submissions in open files since which staff have made no entry in the file, oldest first."""
+    """Return the submissions in open files that staff have not answered by an entry in the file, oldest first."""
     return from_rows(OpenSubmission, await db.rows(_OPEN_SUBMISSIONS))

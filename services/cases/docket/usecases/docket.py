@@ -27,6 +27,7 @@ from services.cases.docket.domain.papers import is_paper, issued_dates
 from services.cases.docket.domain.procedures import DISPUTE, VIOLATION_CASE
 from services.cases.docket.domain.rules import RequestedAction, check, outsider_capacities
 from services.cases.docket.domain.secrecy import is_officer_text_for_others
+from services.cases.docket.domain.submissions import SeenByAuthor, seen_by_author
 from services.cases.docket.errors import HasAnotherCapacity, SourceUnknown, WrongCapacity
 from services.cases.docket.store import matters
 from services.cases.docket.store.acts import as_json, dates_as_details
@@ -290,7 +291,8 @@ async def record_action(
     # Track dated lines in violation cases and in updates on a commitment. A dispute's offers are tracked once accepted,
     # and an officer who records a letter cannot commit a member to anything.
     is_about_commitment = "watched_day" in content.more
-    if (matter.procedure is VIOLATION_CASE or is_about_commitment) and not content.letter:
+    adds_commitments = matter.procedure is VIOLATION_CASE or is_about_commitment
+    if adds_commitments and not content.letter and "postpone_to" not in content.more:
         await _track_commitments(tx, matter, entry, content.text, rulebook)
 
     # Note a paper that must go by post, and stay, resume or reschedule a pending expulsion.
@@ -338,6 +340,7 @@ class _EntryAuthor:
     subject: Subject | None = None
     member_id: str | None = None
     capacity: Capacity | None = None
+    seen: SeenByAuthor = field(default_factory=SeenByAuthor)
 
 
 def _access_to(matter: Matter, action: Action, content: EntryContent[ActionInput]) -> EntryAccess:
@@ -363,8 +366,11 @@ def _author_of(
 
     # Of the actor's roles in the matter that allow this action, the alphabetically first is recorded.
     capacities = capacities_of(matter, actor) & access.by
-    capacities |= outsider_capacities(is_from_outside(actor, matter.id), action)
-    return _EntryAuthor(actor.subject, actor.member_id, min(capacities, default=None))
+    is_external = is_from_outside(actor, matter.id)
+    capacities |= outsider_capacities(is_external, action)
+
+    seen = seen_by_author(matter, action, actor.has_read, is_from_outside=is_external)
+    return _EntryAuthor(actor.subject, actor.member_id, min(capacities, default=None), seen)
 
 
 def _next_entry(
@@ -421,6 +427,7 @@ async def _append_entry(
         text=content.text,
         details=details,
         seal=DocketSeal(salt, digest, head),
+        seen=author.seen,
     )
     in_dispute = matter.procedure is DISPUTE
     await add_exhibits(tx, matter.id, entry.number, content.exhibits, in_dispute=in_dispute)

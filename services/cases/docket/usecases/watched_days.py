@@ -8,6 +8,7 @@ from datetime import date
 from typing import TypeVar
 
 from services.cases.docket.domain.acts import NOTHING, ActionInput, Due
+from services.cases.docket.domain.commitments import CommitmentHistory, quoted_term
 from services.cases.docket.domain.lifecycle import Action, Capacity, EntryAccess
 from services.cases.docket.domain.matter import Matter
 from services.cases.docket.domain.procedures import DISPUTE
@@ -17,7 +18,7 @@ from services.cases.docket.domain.watched_days import (
     settlements_known_to,
     stays_bound,
 )
-from services.cases.docket.errors import DayUnknown, WrongCapacity
+from services.cases.docket.errors import DayUnknown, PostponementNotPossible, WrongCapacity
 from services.cases.docket.store.matters import get_matter, lock_matter, text_of
 from services.cases.docket.store.roster import members_among
 from services.cases.docket.store.watched_days import (
@@ -72,11 +73,12 @@ async def review_day(
     line: str,
     *,
     is_done: bool,
+    postpone_to: date | None = None,
 ) -> Matter:
     """Record whether a watched line (a dated commitment) is done, in an entry visible to the line's readers.
 
-    The entry uses the ``reminder`` action, which changes no status or deadline. Raises ``WrongCapacity`` or
-    ``DayUnknown``.
+    The entry uses the ``reminder`` action, which changes no status or deadline. ``postpone_to`` proposes or agrees
+    to a new day. Raises ``WrongCapacity``, ``DayUnknown`` or ``PostponementNotPossible``.
     """
     matter = await lock_matter(tx, matter_id, actor)
     capacities = reporting_capacities(matter.procedure, capacities_of(matter, actor))
@@ -86,17 +88,25 @@ async def review_day(
     may_close = bool(closing_capacities(matter.procedure, capacities))
 
     days = await watched_days_of(tx, matter_id)
-    # For example, "12.2" is the second commitment in docket entry 12.
-    day = next((day for day in days if f"{day.number}.{day.line}" == line), None)
+    day = next((day for day in days if day.id == line), None)
     if day is None or not (may_close or capacities.intersection(day.visible_to)):
         raise DayUnknown
+
+    details = {"watched_day": line, "words": day.words, "is_done": is_done}
+    if postpone_to:
+        if is_done or matter.procedure is not DISPUTE:
+            raise PostponementNotPossible
+        details["postpone_to"] = postpone_to.isoformat()
+        if agreed_day := await _day_agreed_with(tx, matter, actor, day, postpone_to):
+            details["postponed_from"] = day.due_on.isoformat()
+            day = replace(day, due_on=agreed_day)
 
     if may_close:
         await save_watched_days(tx, replace(day, closed_at=tx.now if is_done else None))
 
     matter = await open_if_respondent(tx, matter, actor)
     readers = day.visible_to - {Capacity.AUTHORITY}
-    content = replace(content, more={"watched_day": line, "words": day.words, "is_done": is_done})
+    content = replace(content, more=details)
     return await record_action(
         tx,
         matter,
@@ -105,6 +115,20 @@ async def review_day(
         content=content,
         instead=EntryAccess(by=capacities, visible_to=readers),
     )
+
+
+async def _day_agreed_with(
+    tx: Transaction, dispute: Matter, actor: Actor, day: WatchedDay, proposed: date
+) -> date | None:
+    """Return the working day to which the caller's proposal moves a commitment, or None if a party has yet to agree."""
+    history = CommitmentHistory.of(dispute, day.id)
+    if not history.can_postpone(actor.member_id):
+        raise WrongCapacity
+
+    due_on = (await rulebook_of(tx, dispute)).working_day(proposed)
+    if proposed < tx.today or due_on == day.due_on:
+        raise PostponementNotPossible
+    return due_on if history.is_agreed_with(actor.member_id, proposed) else None
 
 
 async def remind_of_days(tx: Transaction, matter_id: str) -> bool:
@@ -206,13 +230,17 @@ async def with_broken_terms(
 
 
 async def _broken_terms(tx: Transaction, dispute: Matter, units: Collection[str]) -> list[str]:
-    """Return the agreed settlement terms of a dispute that are overdue and not done.
+    """Return the agreed settlement terms of a dispute that are overdue, and not done or reported as unmet by a party.
 
     A date that only one side has named does not count as evidence.
     """
     agreed = {entry.number for entry in settlements_known_to(dispute, units)}
-    return [
-        day.words
-        for day in await watched_days_of(tx, dispute.id)
-        if day.number in agreed and not day.closed_at and day.due_on < tx.today
-    ]
+    days = await watched_days_of(tx, dispute.id)
+    overdue = [day for day in days if day.number in agreed and day.due_on < tx.today]
+
+    terms = []
+    for day in overdue:
+        history = CommitmentHistory.of(dispute, day.id)
+        if not day.closed_at or history.unmet_for:
+            terms.append(quoted_term(day.words, history.original_day, day.due_on))
+    return terms

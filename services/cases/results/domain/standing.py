@@ -14,6 +14,7 @@ from services.cases.docket.domain.expulsion import (
     expulsion_day,
     is_stayed,
     last_appeal,
+    membership_ended_on,
 )
 from services.cases.docket.domain.lifecycle import CaseStatus
 from services.cases.docket.domain.matter import Matter
@@ -64,6 +65,23 @@ def developments_since(
 
     order = list(DevelopmentKind)
     return sorted(found, key=lambda development: order.index(development.kind))
+
+
+def ended_on(
+    then: Matter, case: Matter, rulebook: Rulebook, today: date, zone: ZoneInfo
+) -> date | None:
+    """Return the day on which the cancellation in the edition of ``then`` ended the membership, if it has."""
+    if then.standing.measure != "cancellation":
+        return None
+    return membership_ended_on(case, rulebook, today, zone)
+
+
+def upheld_on(then: Matter, case: Matter, zone: ZoneInfo) -> date | None:
+    """Return the day of the latest review since the edition of ``then``, if all of them have upheld the decision."""
+    later = [ruling for ruling in case.all(Reconsideration) if ruling.number > len(then.entries)]
+    if not later or any(ruling.payload.outcome != "confirmed" for ruling in later):
+        return None
+    return civil_day(later[-1].entered_at, zone)
 
 
 def _later_ruling(then: Matter, case: Matter, zone: ZoneInfo) -> Iterator[Development]:

@@ -40,6 +40,7 @@ from services.cases.docket.usecases.error_marks import mark_letter
 from services.cases.officers.errors import RepresentsUnit
 from services.cases.violations.api.routers import ACCUSES, case_router
 from services.cases.violations.errors import (
+    ConductInFuture,
     OutsideMembership,
     ProvisionRepealed,
     RespondentNotCovered,
@@ -62,9 +63,8 @@ from services.cases.violations.usecases import (
     officers,
 )
 from shared.http.declarations import declares
-from shared.http.responses.etags import RequiredIfMatch
+from shared.http.responses.etags import IfMatch, RequiredIfMatch
 from shared.http.routes.document_numbers import NUMBER_ERRORS
-from shared.kernel.versions import Outdated
 
 router = case_router()
 
@@ -77,6 +77,7 @@ router = case_router()
 )
 @declares(
     *DOCUMENT_ERRORS,
+    ConductInFuture,
     OutsideMembership,
     ProvisionRepealed,
     RespondentNotCovered,
@@ -88,7 +89,7 @@ router = case_router()
 )
 async def open_violation_case(body: OpenCase, ctx: CurrentContext) -> MatterOut:
     """Opens a case without a formal report, for example after a tip, an inspection or a withdrawn report. `source_id`
-    identifies the matter that led to it.
+    identifies the matter that led to it. A self-assessment must be the respondent's own, and then needs no review.
     """
     return await ctx.matter(
         await investigation.open_own_case(
@@ -137,6 +138,7 @@ async def assign_case_officer(id: CaseId, body: AssignOfficer, ctx: CurrentConte
 @declares(
     *STATEMENT_ERRORS,
     *NUMBER_ERRORS,
+    ConductInFuture,
     NamesSecretUnit,
     OutsideMembership,
     ProvisionRepealed,
@@ -157,7 +159,7 @@ async def serve_allegations(id: CaseId, body: Serve, ctx: CurrentContext) -> Mat
 
 
 @router.post("/{id}/response", summary="Respond to the allegations or findings")
-@declares(*STATEMENT_ERRORS, NotServed, Outdated, etag=True)
+@declares(*STATEMENT_ERRORS, NotServed, etag=True)
 async def answer_allegations(id: CaseId, body: Respond, ctx: CurrentContext) -> MatterOut:
     """Adds the respondent's statement to the case. The respondent can submit any number of statements. The case
     proceeds after the deadline, or as soon as a statement is marked `complete`.
@@ -220,17 +222,20 @@ async def mark_letter_in_error(
 
 
 @router.post("/{id}/session", summary="Record an oral hearing")
-@declares(*STATEMENT_ERRORS, NamesSecretUnit, Outdated, etag=True)
+@declares(*STATEMENT_ERRORS, NamesSecretUnit, etag=True)
 async def record_hearing(id: CaseId, body: Statement, ctx: CurrentContext) -> MatterOut:
     """Adds the minutes of a hearing to the case. The respondent and the association can read them."""
     return await ctx.enter(id, Action.SESSION, body)
 
 
 @router.post("/{id}/note", summary="Add an internal note to a violation case")
-@declares(*STATEMENT_ERRORS, Outdated, etag=True)
+@declares(*STATEMENT_ERRORS, etag=True)
 async def add_note(id: CaseId, body: Statement, ctx: CurrentContext) -> MatterOut:
     """Adds a note that only case officers can read. A note can also record a referral to a state authority
     (Art. 25).
+
+    Send the case's `ETag` in `If-Match`, so that a submission which has arrived since stays in the agenda. The note is
+    added in any case.
     """
     return await ctx.enter(id, Action.NOTE, body)
 
@@ -261,10 +266,12 @@ async def make_findings(
 
 
 @router.post("/{id}/returning", summary="Return a case to the investigator")
-@declares(*STATEMENT_ERRORS, Outdated, etag=True)
-async def return_case(id: CaseId, body: Statement, ctx: CurrentContext) -> MatterOut:
+@declares(*STATEMENT_ERRORS, etag=True)
+async def return_case(
+    id: CaseId, body: Statement, expected: IfMatch, ctx: CurrentContext
+) -> MatterOut:
     """Sends the case back for further investigation. The decider can do this if the findings are insufficient."""
-    return await ctx.enter(id, Action.RETURNING, body)
+    return await ctx.enter(id, Action.RETURNING, body, expected)
 
 
 @router.post("/{id}/decision", summary="Decide a violation case and its sanction")

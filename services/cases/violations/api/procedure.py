@@ -16,6 +16,7 @@ from services.cases.docket.errors import (
     NoRequestOpen,
     NothingToChallenge,
     NotServed,
+    PostponementNotPossible,
     TooMuchTime,
     WaitsTooLong,
     WrongCapacity,
@@ -34,7 +35,7 @@ from services.cases.violations.schemas import (
 )
 from services.cases.violations.usecases import officers
 from shared.http.declarations import declares
-from shared.kernel.versions import Outdated
+from shared.http.responses.etags import IfMatch
 
 router = case_router()
 
@@ -42,7 +43,9 @@ router = case_router()
 @router.post(
     "/{id}/review", summary="Record whether the accused member met a dated commitment in a case"
 )
-@declares(*DOCUMENT_ERRORS, DayUnknown, NamesSecretUnit, WrongCapacity, etag=True)
+@declares(
+    *DOCUMENT_ERRORS, DayUnknown, NamesSecretUnit, PostponementNotPossible, WrongCapacity, etag=True
+)
 async def review_line(id: CaseId, body: ReviewDay, ctx: CurrentContext) -> MatterOut:
     """Updates a commitment, which is a docket line that begins with a date. The respondent can report what it has done,
     and an officer closes the commitment.
@@ -51,13 +54,19 @@ async def review_line(id: CaseId, body: ReviewDay, ctx: CurrentContext) -> Matte
     line can see it.
     """
     matter = await review_day(
-        ctx.tx, id, ctx.actor, body.reasons(), body.watched_day, is_done=body.is_done
+        ctx.tx,
+        id,
+        ctx.actor,
+        body.reasons(),
+        body.watched_day,
+        is_done=body.is_done,
+        postpone_to=body.postpone_to,
     )
     return await ctx.matter(matter)
 
 
 @router.post("/{id}/challenge", summary="Challenge an officer for a conflict of interest")
-@declares(*STATEMENT_ERRORS, DoneBefore, NotServed, NothingToChallenge, Outdated, etag=True)
+@declares(*STATEMENT_ERRORS, DoneBefore, NotServed, NothingToChallenge, etag=True)
 async def challenge_officer(id: CaseId, body: Challenge, ctx: CurrentContext) -> MatterOut:
     """Removes the challenged officer from the case and immediately hides the case file from them. The respondent can do
     this once for each capacity (investigator, decider or reviewer).
@@ -68,25 +77,31 @@ async def challenge_officer(id: CaseId, body: Challenge, ctx: CurrentContext) ->
 
 
 @router.post("/{id}/rejection", summary="Reject a conflict-of-interest challenge to an officer")
-@declares(*STATEMENT_ERRORS, NamesSecretUnit, NothingToChallenge, Outdated, etag=True)
-async def reject_challenge(id: CaseId, body: Challenge, ctx: CurrentContext) -> MatterOut:
+@declares(*STATEMENT_ERRORS, NamesSecretUnit, NothingToChallenge, etag=True)
+async def reject_challenge(
+    id: CaseId, body: Challenge, expected: IfMatch, ctx: CurrentContext
+) -> MatterOut:
     """Rejects the respondent's challenge, with reasons. This must be done by a different officer. Members can read the
     reasons in the supervision pack.
     """
     return await ctx.matter(
-        await officers.reject_challenge(ctx.tx, id, ctx.actor, body.content(acts.Rejection))
+        await officers.reject_challenge(
+            ctx.tx, id, ctx.actor, body.content(acts.Rejection), expected
+        )
     )
 
 
 @router.post(
     "/{id}/confirmation", summary="Confirm the actions of an officer who was removed from a case"
 )
-@declares(*STATEMENT_ERRORS, NamesSecretUnit, Outdated, etag=True)
-async def confirm_entries(id: CaseId, body: Statement, ctx: CurrentContext) -> MatterOut:
+@declares(*STATEMENT_ERRORS, NamesSecretUnit, etag=True)
+async def confirm_entries(
+    id: CaseId, body: Statement, expected: IfMatch, ctx: CurrentContext
+) -> MatterOut:
     """Confirms a recused officer's work. If the officer who served the allegations or made the findings is later
     recused, another officer must confirm or repeat those steps.
     """
-    return await ctx.enter(id, Action.CONFIRMATION, body)
+    return await ctx.enter(id, Action.CONFIRMATION, body, expected)
 
 
 @router.post("/{id}/extension", summary="Extend a deadline or suspend a violation case")
@@ -124,9 +139,11 @@ async def ask_for_time(id: CaseId, body: AskForTime, ctx: CurrentContext) -> Mat
 
 
 @router.post("/{id}/extension-refusal", summary="Refuse a deadline extension request")
-@declares(*STATEMENT_ERRORS, NamesSecretUnit, NoRequestOpen, Outdated, etag=True)
-async def refuse_time(id: CaseId, body: RefuseTime, ctx: CurrentContext) -> MatterOut:
+@declares(*STATEMENT_ERRORS, NamesSecretUnit, NoRequestOpen, etag=True)
+async def refuse_time(
+    id: CaseId, body: RefuseTime, expected: IfMatch, ctx: CurrentContext
+) -> MatterOut:
     """Refuses the respondent's request for more time. The respondent receives your reasons, and keeps as many days as
     it had left when it made the request.
     """
-    return await ctx.enter(id, Action.EXTENSION_REFUSAL, body)
+    return await ctx.enter(id, Action.EXTENSION_REFUSAL, body, expected)

@@ -18,9 +18,8 @@ from services.cases.violations.schemas import (
 )
 from services.cases.violations.usecases import publication
 from shared.http.declarations import declares
-from shared.http.responses.etags import RequiredIfMatch
+from shared.http.responses.etags import IfMatch, RequiredIfMatch
 from shared.http.routes.document_numbers import NUMBER_ERRORS
-from shared.kernel.versions import Outdated
 
 router = case_router()
 
@@ -60,8 +59,10 @@ async def publish_result(
 
 
 @router.post("/{id}/addendum", summary="Correct a published case result", openapi_extra=ACCUSES)
-@declares(*ACTION_ERRORS, CaseWaits, NamesSecretUnit, NobodyCleared, Outdated, etag=True)
-async def correct_result(id: CaseId, body: AddAddendum, ctx: CurrentContext) -> MatterOut:
+@declares(*ACTION_ERRORS, CaseWaits, NamesSecretUnit, NobodyCleared, etag=True)
+async def correct_result(
+    id: CaseId, body: AddAddendum, expected: IfMatch, ctx: CurrentContext
+) -> MatterOut:
     """Publishes the corrected text as a new edition under the same result number and document number, unless it is
     identical to the current text.
 
@@ -73,6 +74,7 @@ async def correct_result(id: CaseId, body: AddAddendum, ctx: CurrentContext) -> 
         id,
         ctx.actor,
         body.corrected(),
+        expected,
         names_cleared_member=body.names_cleared_member,
         confirmed_disclosures=body.confirmed_disclosures,
     )

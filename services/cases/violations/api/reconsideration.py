@@ -39,9 +39,8 @@ from services.cases.violations.schemas import (
 )
 from services.cases.violations.usecases import reconsideration
 from shared.http.declarations import declares
-from shared.http.responses.etags import RequiredIfMatch
+from shared.http.responses.etags import IfMatch, RequiredIfMatch
 from shared.http.routes.document_numbers import NUMBER_ERRORS
-from shared.kernel.versions import Outdated
 
 router = case_router()
 
@@ -50,7 +49,7 @@ router = case_router()
     "/{id}/reconsideration-request",
     summary="Appeal a decision or sanction (request reconsideration)",
 )
-@declares(*STATEMENT_ERRORS, DoneBefore, NotDecided, Outdated, TermOver, etag=True)
+@declares(*STATEMENT_ERRORS, DoneBefore, NotDecided, TermOver, etag=True)
 async def request_reconsideration(id: CaseId, body: Respond, ctx: CurrentContext) -> MatterOut:
     """Requests a review of the decision. The respondent can do this once, within `violation.reconsideration_term`. The
     measure remains in effect during the review, but a membership cancellation that has not yet taken effect is put on
@@ -66,8 +65,10 @@ async def request_reconsideration(id: CaseId, body: Respond, ctx: CurrentContext
 
 
 @router.post("/{id}/reopening", summary="Reopen a decided case", openapi_extra=ACCUSES)
-@declares(*STATEMENT_ERRORS, NamesSecretUnit, NotDecided, Outdated, etag=True)
-async def reopen_case(id: CaseId, body: Statement, ctx: CurrentContext) -> MatterOut:
+@declares(*STATEMENT_ERRORS, NamesSecretUnit, NotDecided, etag=True)
+async def reopen_case(
+    id: CaseId, body: Statement, expected: IfMatch, ctx: CurrentContext
+) -> MatterOut:
     """Reopens a case to correct a mistake, such as a wrong provision. Describe what should change; the respondent has
     `violation.response_term` to respond.
 
@@ -78,7 +79,7 @@ async def reopen_case(id: CaseId, body: Statement, ctx: CurrentContext) -> Matte
     action = Action.REOPENING
     content = body.content(acts.Reopening)
     return await ctx.matter(
-        await reconsideration.begin_review(ctx.tx, id, action, ctx.actor, content)
+        await reconsideration.begin_review(ctx.tx, id, action, ctx.actor, content, expected)
     )
 
 

@@ -20,7 +20,7 @@ from services.cases.docket.domain.lifecycle import (
     CaseStatus,
 )
 from services.cases.docket.domain.matter import Matter, MembershipSpan
-from services.cases.docket.domain.procedures import REPORT, VIOLATION_CASE
+from services.cases.docket.domain.procedures import ASSESSMENT, REPORT, VIOLATION_CASE
 from services.cases.docket.errors import (
     NotServed,
     SourceUnknown,
@@ -45,7 +45,7 @@ from services.cases.docket.usecases.docket import (
 from services.cases.officers.store import (
     move_recusals,
 )
-from services.cases.violations.domain import allegations_of, is_accountable
+from services.cases.violations.domain import allegations_of, check_has_begun, is_accountable
 from services.cases.violations.errors import (
     OutsideMembership,
     RespondentNotCovered,
@@ -203,9 +203,13 @@ async def open_own_case(
     """Open a violation case on an officer's initiative, optionally based on the earlier matter ``source_id``.
 
     If the source is a report without a case, it becomes part of the new case's file. Officers who are recused from the
-    reporter then cannot see the case. Raises ``SourceUnknown`` if the officer cannot see the source.
+    reporter then cannot see the case. Raises ``SourceUnknown`` if the officer cannot see the source, or if it is
+    another member's self-assessment.
     """
     source = None if source_id is None else await lock_referenced_matter(tx, source_id, actor)
+    if source and source.procedure is ASSESSMENT and respondent not in source.units:
+        raise SourceUnknown
+
     matter = await open_case(
         tx, actor, respondent=respondent, content=content, conduct=conduct, source_id=source_id
     )
@@ -231,6 +235,7 @@ async def _allegations_of(
 ) -> list[Allegation]:
     """Build the allegations for ``conduct``, based on the convention wording that was in force at the time."""
     memberships = await memberships_of_respondent(tx, respondent)
+    check_has_begun(conduct, tx.today)
     return allegations_of(conduct, await list_convention_versions(tx), memberships, tx.today)
 
 

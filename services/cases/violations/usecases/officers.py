@@ -46,6 +46,7 @@ from services.cases.officers.usecases import (
 )
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Subject, subject_of
+from shared.kernel.versions import ExpectedVersions
 from shared.stores.officers.officers import find_officer_copy
 
 
@@ -120,7 +121,11 @@ async def challenge_officer(
 
 
 async def reject_challenge(
-    tx: Transaction, case_id: str, actor: Actor, content: EntryContent[Rejection]
+    tx: Transaction,
+    case_id: str,
+    actor: Actor,
+    content: EntryContent[Rejection],
+    expected: ExpectedVersions,
 ) -> Matter:
     """Reject the respondent's challenge to an officer, with reasons, and make the case file visible to that officer
     again.
@@ -129,7 +134,7 @@ async def reject_challenge(
     would judge a merged case that they opened or served.
     """
     capacity = content.payload.capacity
-    matter = await enter(tx, case_id, Action.REJECTION, actor, content)
+    matter = await enter(tx, case_id, Action.REJECTION, actor, content, expected)
 
     challenge = last_about(matter, Challenge, capacity)
     left_at = challenge.entered_at if challenge else None

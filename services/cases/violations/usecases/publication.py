@@ -109,6 +109,7 @@ async def add_addendum(
     case_id: str,
     actor: Actor,
     corrected: Addendum,
+    expected: ExpectedVersions,
     *,
     names_cleared_member: bool | None = None,
     confirmed_disclosures: list[str] | None = None,
@@ -122,7 +123,7 @@ async def add_addendum(
     content = EntryContent(
         payload=corrected, more=choice, confirmed_disclosures=confirmed_disclosures
     )
-    matter = await enter(tx, case_id, Action.ADDENDUM, actor, content)
+    matter = await enter(tx, case_id, Action.ADDENDUM, actor, content, expected)
 
     published = await result_of(tx, case_id)
     approved_text = await _approved_text(tx, matter)

@@ -32,21 +32,30 @@ from services.cases.docket.usecases.docket import (
 )
 from services.cases.docket.usecases.expulsions import publish_annulment
 from services.cases.docket.usecases.postings import require_posting
+from services.cases.results.usecases import correct_answers
 from services.cases.violations.usecases.decision import publish_cancellation_if_imposed
 from services.cases.violations.usecases.investigation import check_provisions
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor
-from shared.kernel.versions import ExpectedVersions
+from shared.kernel.versions import ANY_VERSION, ExpectedVersions
 
 
 async def begin_review(
-    tx: Transaction, case_id: str, action: Action, actor: Actor, content: EntryContent[ActionInput]
+    tx: Transaction,
+    case_id: str,
+    action: Action,
+    actor: Actor,
+    content: EntryContent[ActionInput],
+    expected: ExpectedVersions = ANY_VERSION,
 ) -> Matter:
     """Record a reconsideration request or the reopening of a violation case.
 
     A reviewer who has already ruled on the case is unassigned, so that another one can take over.
     """
-    matter = await open_if_respondent(tx, await lock_matter(tx, case_id, actor), actor)
+    matter = await lock_matter(tx, case_id, actor)
+    expected.check(matter.version)
+
+    matter = await open_if_respondent(tx, matter, actor)
     if isinstance(content.payload, Statement):
         content = replace(content, payload=await with_stay(tx, matter, content.payload))
     elif time_to_appeal := matter.deadlines.get(RECONSIDERATION_TERM):
@@ -104,4 +113,5 @@ async def reconsider(
 
     await publish_cancellation_if_imposed(tx, matter)
     await publish_annulment(tx, before, ruling)
+    await correct_answers(tx, matter)
     return matter

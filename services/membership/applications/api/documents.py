@@ -27,7 +27,6 @@ from shared.http.route import ServiceRoute
 from shared.http.strict import SingleLine
 from shared.kernel.errors import NotFound
 from shared.kernel.lifecycle import NotAllowedNow
-from shared.kernel.versions import Outdated
 
 router = APIRouter(
     prefix="/v1/applications/{application_id}/documents",
@@ -62,7 +61,7 @@ class ApplicationDocumentsOut(View):
     openapi_extra=FILE_BODY,
     summary="Add a document to an application",
 )
-@declares(NotAllowedNow, NotFound, NotTheApplicant, Outdated, TooManyDocuments)
+@declares(NotAllowedNow, NotFound, NotTheApplicant, TooManyDocuments)
 async def add_application_document(
     application_id: ApplicationId,
     upload: CurrentUpload,

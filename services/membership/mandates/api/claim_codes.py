@@ -56,7 +56,6 @@ from shared.http.route import ServiceRoute
 from shared.kernel.errors import NotFound
 from shared.kernel.pending import OfficerIsConcerned
 from shared.kernel.time_limits import civil_day
-from shared.kernel.versions import Outdated
 
 ImportId = Annotated[str, id_path("imp")]
 
@@ -90,7 +89,7 @@ CODES_RESPONSE: dict[int | str, Any] = {201: {"content": {CSV: {"schema": {"type
     status_code=201,
     summary="Issue a one-time access code for a member's legal representative",
 )
-@declares(NotFound, NotMember, Outdated, ReasonsMissing)
+@declares(NotFound, NotMember, ReasonsMissing)
 async def issue_claim_code(
     member_id: MemberId, ctx: CurrentMandatesContext, body: IssueClaimCode | None = None
 ) -> ClaimCodeOut:
@@ -131,7 +130,7 @@ async def issue_claim_code(
     response_class=Response,
     responses=CODES_RESPONSE,
 )
-@declares(AllRepresented, Outdated, location=True)
+@declares(AllRepresented, location=True)
 async def issue_claim_codes(import_id: ImportId, ctx: CurrentMandatesContext) -> Response:
     """Returns a CSV file with a new claim code for each member of the import that has no representative yet. Earlier
     codes remain valid.
@@ -150,7 +149,7 @@ async def issue_claim_codes(import_id: ImportId, ctx: CurrentMandatesContext) ->
     response_class=Response,
     responses=CODES_RESPONSE,
 )
-@declares(AllRepresented, Outdated, location=True)
+@declares(AllRepresented, location=True)
 async def issue_missing_claim_codes(body: IssueClaimCodes, ctx: CurrentMandatesContext) -> Response:
     """Returns a CSV file with a new claim code for each member that has no representative yet. Earlier codes remain
     valid unless `ends_earlier` is true.
@@ -215,7 +214,6 @@ async def list_named_representatives(
     MandateTermNotValid,
     NotTheLegalRepresentative,
     OfficerIsConcerned,
-    Outdated,
     ScopesNotOfKind,
     SecondRegistrarNeeded,
     SubjectHasMandate,
@@ -248,7 +246,6 @@ async def release_claim_codes(batch_id: BatchId, ctx: CurrentMandatesContext) ->
     NotFound,
     NotMember,
     NotTheLegalRepresentative,
-    Outdated,
     ParticularsBackDated,
     ParticularsNotValid,
     RevocationPending,

@@ -83,6 +83,8 @@ class DisputeEntryDetails(Model):
     watched_day: str | None = None
     words: str | None = None
     is_done: bool = False
+    postpone_to: date | None = None
+    postponed_from: date | None = None
 
 
 DisputeEntry = MatterEntry[DisputeEntryDetails]
@@ -145,7 +147,15 @@ class DisputesApi(Endpoints):
         return await self._send("POST", Dispute, "disputes", id, "extension", body=body)
 
     async def update_commitment(
-        self, id: str, statement: Statement, commitment: str, *, is_done: bool
+        self,
+        id: str,
+        statement: Statement,
+        commitment: str,
+        *,
+        is_done: bool,
+        postpone_to: date | None,
     ) -> None:
-        body = dict(statement) | {"watched_day": commitment, "is_done": is_done}
+        body = dict(statement) | non_empty_fields(
+            watched_day=commitment, is_done=is_done, postpone_to=postpone_to
+        )
         await self._request("POST", "disputes", id, "review", body=body)

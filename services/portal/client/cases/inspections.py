@@ -31,6 +31,8 @@ class Assessment(Matter):
     title: str | None
     source_id: str | None
     lacks_answer: bool = False
+    case_id: str | None = None
+    is_left_to_case: bool = False
 
     @property
     def member(self) -> Participant | None:

@@ -74,6 +74,10 @@ class Commitment(Model):
     text: str
     due_on: date
     status: str
+    postponed_from: date | None = None
+    proposed_on: date | None = None
+    awaits: list[str] | None = None
+    unmet_for: list[str] | None = None
 
 
 class OfficerConflict(Model):

@@ -79,6 +79,8 @@ class Result(IssuedResult, PublishedOutcome):
     as_issued: PublishedOutcome | None = None
     developments: list[Development] = []
     is_hidden: bool = False
+    ended_on: date | None = None
+    upheld_on: date | None = None
 
 
 class CaseHandlingStep(Model):

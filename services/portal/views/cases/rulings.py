@@ -329,6 +329,7 @@ async def _approve_text(page: Page, file: LoadedCase) -> Response:
                 return page.redirect(file.path, done)
         else:
             form.entry.data = number
+            form.etag.data = file.case.etag
             form.add_error(_("The text was changed while you had this page open. Read it again."))
 
     # A correction has no omissions of its own, but the approver must see those that are published with it.

@@ -135,7 +135,10 @@ ACTIONS: Mapping[str, ActionTexts] = {
     "session": STATEMENTS["session"].action,
     "review": ActionTexts(
         _l("Report on a commitment"),
-        _l("All parties can read this. The latest report on a commitment is the one that counts."),
+        _l(
+            "All parties can read this. If a party reports a commitment as outstanding, only that party or the "
+            "mediator can take that back."
+        ),
         _l("Your report on the commitment has been recorded."),
         button=_l("Save"),
     ),
@@ -283,7 +286,7 @@ class OfferForm(Form):
             self.tracked.add_error(_("Untick any date that is not a deadline."))
         for line in unclear_lines:
             message = _(
-                "A date in “%(line)s” cannot be tracked. For a reminder, add it as a commitment below.",
+                "Only a full date with its year can be tracked. For a reminder of “%(line)s”, click “Add a commitment” below.",
                 line=line,
             )
             self.tracked.add_error(message)
@@ -345,13 +348,12 @@ class CommitmentReportForm(Form):
             "done": _l("Yes, it has been fulfilled"),
             "open": _l("No, it is still outstanding"),
             "moved": Option(
-                _l("We have agreed on a new date"),
-                _l("This commitment is marked as fulfilled, and a new one replaces it."),
+                _l("Propose or agree to a new date"),
+                _l("The present date holds until every party to the settlement has agreed."),
             ),
         },
     )
-    what = TextField(_l("Who must do what?"), when=("state", "moved"))
-    due_on = DateField(_l("By when?"), when=("state", "moved"))
+    postpone_to = DateField(_l("By when?"), when=("state", "moved"))
     text = TextAreaField(
         _l("What was done, or is missing?"), _l("For example, the date of a payment."), rows=3
     )
@@ -359,7 +361,4 @@ class CommitmentReportForm(Form):
 
     @property
     def statement(self) -> Statement:
-        due_on = self.due_on.optional
-        lines = [commitment_line(due_on, self.what.value)] if due_on else []
-        text = "\n".join([self.text.value, *lines])
-        return Statement(text=text, documents=self.documents.attachments)
+        return Statement(text=self.text.value, documents=self.documents.attachments)

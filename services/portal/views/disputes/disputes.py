@@ -36,6 +36,7 @@ from services.portal.web.fields import DateField, Option
 from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, localized
 from services.portal.web.page import Back, CurrentPage, Page
+from services.portal.web.params import OptionalBool
 from services.portal.web.refusals import ActionUnavailable
 from shared.http.lists.paging import MAX_PAGE_SIZE
 from shared.kernel.ids import short_id
@@ -307,19 +308,25 @@ async def extend_deadline(page: CurrentPage, id: str) -> Response:
 
 
 @router.api_route("/{id}/review", methods=FORM)
-async def report_on_commitment(page: CurrentPage, id: str, watched_day: str = "") -> Response:
-    """Report a commitment as fulfilled, outstanding or rescheduled. ``watched_day`` preselects the commitment.
+async def report_on_commitment(
+    page: CurrentPage, id: str, watched_day: str = "", agree: OptionalBool = None
+) -> Response:
+    """Report a commitment as fulfilled or outstanding, or propose a new date for it.
 
-    A rescheduled commitment is marked as done, and a new one replaces it.
+    ``watched_day`` preselects the commitment, and ``agree`` fills in the date that is proposed for it.
     """
     file = await _load_dispute(page, id)
     commitments = sorted(
         file.dispute.watched_days, key=lambda commitment: commitment.status == "done"
     )
     only_id = commitments[0].id if len(commitments) == 1 else ""
-    form = await page.form(
-        forms.CommitmentReportForm, file.dispute, "review", watched_day=watched_day or only_id
-    )
+    initial: dict[str, Any] = {"watched_day": watched_day or only_id}
+    proposals = {commitment.id: commitment.proposed_on for commitment in commitments}
+    if agree and (proposed_on := proposals.get(watched_day)):
+        text = _("We agree to the new date.")
+        initial |= {"state": "moved", "postpone_to": proposed_on, "text": text}
+
+    form = await page.form(forms.CommitmentReportForm, file.dispute, "review", **initial)
     form.watched_day.choices = {
         commitment.id: Option(
             commitment.text, _("Fulfilled") if commitment.status == "done" else ""
@@ -327,10 +334,14 @@ async def report_on_commitment(page: CurrentPage, id: str, watched_day: str = ""
         for commitment in commitments
     }
 
-    if await form.is_valid() and await _are_not_past(page, [form.due_on]):
+    if await form.is_valid() and await _are_not_past(page, [form.postpone_to]):
         with form.sending() as api:
             await api.disputes.update_commitment(
-                id, form.statement, form.watched_day.value, is_done=form.state.value != "open"
+                id,
+                form.statement,
+                form.watched_day.value,
+                is_done=form.state.value == "done",
+                postpone_to=form.postpone_to.optional,
             )
             return page.redirect(file.path, ACTIONS["review"].done)
 
@@ -383,5 +394,12 @@ async def _render_form(
     back = Back(file.path, shortened(file.dispute.title or short_id(file.dispute.id), 40))
     context = {"offer": None, "latest": None, **context}
     return await page.render_form(
-        form, action, back, template, dispute=file.dispute, names=file.names, **context
+        form,
+        action,
+        back,
+        template,
+        dispute=file.dispute,
+        docket=file.docket,
+        names=file.names,
+        **context,
     )

@@ -169,4 +169,7 @@ def _stages_of(assessment: Assessment, docket: list[InspectionEntry]) -> list[St
     }
     if assessment.lacks_answer:
         return progress_line(labels, "filing", {})
+    if assessment.is_left_to_case:
+        labels = {"filing": STAGES["filing"], "case": _lp("complaint", "Case opened")}
+        return progress_line(labels, None, dates)
     return progress_line(labels, assessment.status, dates)

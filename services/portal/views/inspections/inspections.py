@@ -266,6 +266,7 @@ async def _render_form(
         Back(f"inspections/{inspection.id}", shortened(inspection.title or "", 40)),
         "inspections/form.html",
         inspection=inspection,
+        docket=docket,
         request=request,
         citations=await _cite_provisions(page, request),
     )

@@ -349,6 +349,7 @@ async def _render_form(
         Back(file.path, title),
         template,
         filing=file.filing,
+        docket=file.docket,
         citations=await file.citations(page),
         **{"answered": None, **context},
     )

@@ -102,16 +102,22 @@ async def assert_the_addressee_is_not_warned_of_an_untracked_date(
     assert "No reminder will be sent" not in await b.text(page)
 
 
-async def assert_moving_a_commitment_closes_it_and_adds_a_new_one(
+async def assert_a_commitment_moves_once_the_other_party_agrees(
     a: PortalClient, b: PortalClient, page: str, day: date
 ) -> None:
-    moved = {"state": "moved", "what": "乙支付2万元", "due_on": str(day + timedelta(2))}
+    moved = {"state": "moved", "postpone_to": str(day + timedelta(8))}
     payment = (await a.api.get(f"/v1{page}"))["watched_days"][1]["id"]
+    review = f"{page}/review?watched_day={payment}"
 
-    await b.complete(f"{page}/review?watched_day={payment}", {"text": "改期。", **moved})
+    proposed = await b.complete(review, {"text": "改期。", **moved})
+    assert "A new date has been proposed" in proposed
+    assert "Fulfilled" not in proposed
+    assert "Agree to the new date" not in proposed
 
+    assert "Agree to the new date" in await a.text(page)
+    assert "Moved by agreement" in await a.complete(f"{review}&agree=true")
     commitments = (await a.api.get(f"/v1{page}"))["watched_days"]
-    assert [one["status"] for one in commitments] == ["open", "done", "open"]
+    assert [one["status"] for one in commitments] == ["open", "open"]
 
 
 async def test_a_commitment_is_tracked_moved_and_quoted_once_it_is_broken(suite: Suite) -> None:
@@ -122,7 +128,7 @@ async def test_a_commitment_is_tracked_moved_and_quoted_once_it_is_broken(suite:
         await assert_the_addressee_is_not_warned_of_an_untracked_date(b, page)
         assert "The dispute is settled" in await b.complete(f"{page}/acceptance")
 
-        await assert_moving_a_commitment_closes_it_and_adds_a_new_one(a, b, page, day)
+        await assert_a_commitment_moves_once_the_other_party_agrees(a, b, page, day)
 
         await scenario.advance_days(15)  # past the dates of all commitments
         assert "Overdue since" in await a.text(page)

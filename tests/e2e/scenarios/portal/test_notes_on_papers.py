@@ -185,6 +185,23 @@ async def test_a_sanction_notice_follows_an_appeal_that_the_member_wins(work, of
     await decision.with_note("The decision has been set aside on review.")
 
 
+async def test_each_edition_of_a_sanction_notice_says_when_the_membership_ended(work, officer):
+    case = await work.expel(await work.served_case())
+    path = f"/case-results/{(await work.publish(case))['result_number']}"
+    first = await IssuedPaper.read(officer, path)
+
+    await work.review(case, "confirmed")
+    await first.with_note("The decision has been upheld on review.")
+    await work.scenario.advance_days(30)
+    await wait_for_effects(work.scenario, case, "ended")
+    await work.publish(case)
+
+    day = (await officer.api.get(f"{path_of(case)}/standing"))["ended_on"]
+    note = f"[{in_english(day)}] The membership ended on this day."
+    for edition in (1, 2):
+        assert note in await officer.text(f"{path}?edition={edition}")
+
+
 async def assert_the_api_has_the_expulsion_only_as_issued(officer, result):
     outcome = await officer.api.get(f"/v1{result}")
     assert (outcome["measure"], outcome["as_issued"]["measure"]) == (None, "cancellation")

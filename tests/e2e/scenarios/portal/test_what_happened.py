@@ -76,6 +76,17 @@ async def test_a_settled_dispute_says_so_and_announces_no_deadline(work, dispute
     assert not any("截止" in title for title in titles[:2])
 
 
+async def test_the_subject_of_a_notice_in_a_dispute_says_what_was_added(work, dispute):
+    for action in ("response", "offer"):
+        await work.scenario.do(member(work, REPORTER).api, dispute, action, text="说明。")
+
+    await home_with(member(work, OTHER), "offer")
+    link, inbox = path_of(dispute), await work.scenario.inbox(OTHER)
+    titles = " ".join(notice["title"]["zh"] for notice in inbox if notice["link"].endswith(link))
+    assert "争议中有新的和解方案" in titles
+    assert "争议中有新的陈述或材料" in titles
+
+
 async def test_a_settlement_tracks_the_date_in_its_offer(work, dispute):
     await settle_with_a_dated_offer(work, dispute)
 

@@ -191,6 +191,10 @@ async def test_an_external_decider_hears_from_the_respondent_but_not_from_the_co
     assert LAWYER in await emailed(office)
     assert await marked_files(lawyer) == [case.path]
 
+    # The decider's entry answers the respondent, but not the complainant, whom the decider cannot read.
+    await case.do(lawyer, "returning")
+    assert await marked_files(office.officer(1)) == [case.path]
+
 
 @pytest.mark.slow
 async def test_a_handler_who_has_lost_the_role_is_not_emailed(office: CaseOffice) -> None:

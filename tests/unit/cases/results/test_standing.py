@@ -7,6 +7,7 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from services.cases.docket.domain.acts import (
+    Answer,
     Decision,
     Effect,
     Findings,
@@ -17,7 +18,8 @@ from services.cases.docket.domain.acts import (
 from services.cases.docket.domain.error_marks import mark_for
 from services.cases.docket.domain.lifecycle import Action, Capacity, CaseStatus
 from services.cases.docket.domain.procedures import VIOLATION_CASE
-from services.cases.results.domain.standing import developments_since
+from services.cases.results.domain.answers import milder_answer
+from services.cases.results.domain.standing import case_at, developments_since, ended_on, upheld_on
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
 from tests.unit.cases.examples import (
     NOW,
@@ -147,3 +149,33 @@ def test_a_cancellation_that_was_published_as_moot_needs_no_note_on_that():
     left = on_day(3, Action.EFFECT, Effect("moot", ended_by="withdrawn"), None)
 
     assert developments(decided_case(EXPULSION_IN_TEN_DAYS, left), published=4) == []
+
+
+@pytest.mark.parametrize(("today", "expected"), [(9, None), (10, TODAY + 10 * DAY)])
+def test_an_edition_has_the_end_of_the_membership_from_that_day(today, expected):
+    case = decided_case(EXPULSION_IN_TEN_DAYS)
+
+    assert ended_on(case, case, REFERENCE_RULEBOOK, TODAY + today * DAY, ZONE) == expected
+
+
+@pytest.mark.parametrize(
+    ("outcome", "published", "expected"),
+    [("confirmed", 0, TODAY + 4 * DAY), ("confirmed", 4, None), ("annulled", 0, None)],
+)
+def test_only_an_edition_from_before_the_review_says_that_it_was_upheld(
+    outcome, published, expected
+):
+    case = decided_case(CIRCULAR, appeal(2), ruling(4, outcome))
+
+    assert upheld_on(case_at(case, NOW + published * DAY), case, ZONE) == expected
+
+
+def test_a_reporters_answer_loses_a_provision_that_is_not_breached_any_more():
+    breached = an_allegation().provision
+    given = Answer(1, "breach", [breached, "art_99"], "circular")
+
+    assert milder_answer(given, decided_case(CIRCULAR)) == replace(given, provisions=[breached])
+
+
+def test_a_reporter_learns_of_no_new_breach_before_it_is_published():
+    assert milder_answer(Answer(1, "cleared"), decided_case(CIRCULAR)) is None
