@@ -74,7 +74,8 @@ async def read_case_postings(id: CaseId, ctx: CurrentContext) -> CasePostingsOut
     respondent.
 
     A paper that starts the respondent's deadline also goes by post if it is unopened after five days. While such a paper
-    is unposted and unopened, its deadline is on hold. `openings` lists all papers that start a deadline.
+    is unposted and unopened, its deadline is on hold. `openings` lists all papers that start a deadline. Until the
+    respondent opens the case, the papers that start none go by post at once.
 
     Papers served by releases up to 0.4.0 are not in `papers`, and those up to 0.7.0 not in `openings`.
     """

@@ -69,7 +69,9 @@ class CasePostingOut(View):
     ] = False
     was_issued_online: Annotated[
         bool,
-        Field(description="Whether the respondent could open the paper, but did not in time."),
+        Field(
+            description="Whether the respondent could open the paper, but did not open its case in time."
+        ),
     ] = False
 
 

@@ -70,6 +70,13 @@ def unopened_too_long(case: Matter, now: datetime) -> list[int]:
     ]
 
 
+def has_been_on_hold(case: Matter) -> bool:
+    """Check whether a deadline of the case has been put on hold, even if it has restarted or ended since."""
+    return case.last(Restart) is not None or any(
+        deadline.awaited_paper and not deadline.hold_at for deadline in case.deadlines.values()
+    )
+
+
 def restart_of(
     case: Matter, deadline: Deadline, delivery: Delivery, rulebook: Rulebook, today: date
 ) -> Restart:

@@ -88,7 +88,8 @@ def ended_before_delivery(
     had_time_to_appeal = any(
         restart.payload.deadline == RECONSIDERATION_TERM
         and restart.number > matter.standing.imposed_in
-        and ended_on <= restart.payload.due_on
+        # A suspension that ends early brings the restarted deadline forward.
+        and ended_on <= min(restart.payload.due_on, matter.deadlines[RECONSIDERATION_TERM].due_on)
         for restart in matter.all(Restart)
     )
     if had_time_to_appeal:

@@ -25,6 +25,21 @@ async def add_unopened(tx: Transaction, case_id: str, number: int) -> None:
     await tx.add(openings, {"matter_id": case_id, "number": number})
 
 
+async def has_overdue_opening(tx: Transaction, case_id: str, addressee: str) -> bool:
+    """Check whether a paper had to go by post because the member did not open it, and is still unopened."""
+    is_overdue: bool = await tx.value(
+        """
+        SELECT EXISTS (
+            SELECT FROM postings JOIN openings USING (matter_id, number)
+            WHERE matter_id = :id AND addressee = :addressee AND unopened_at IS NOT NULL AND opened_on IS NULL
+        )
+        """,
+        id=case_id,
+        addressee=addressee,
+    )
+    return is_overdue
+
+
 async def mark_opened(tx: Transaction, case_id: str, up_to: int) -> None:
     """Store today as the day of opening for the unopened papers up to the docket entry ``up_to``."""
     await tx.run(

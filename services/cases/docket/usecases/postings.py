@@ -4,12 +4,16 @@ from collections.abc import Iterable
 from dataclasses import replace
 from datetime import datetime
 
-from services.cases.docket.domain.delivery import deadlines_awaiting, unopened_too_long
+from services.cases.docket.domain.delivery import (
+    deadlines_awaiting,
+    has_been_on_hold,
+    unopened_too_long,
+)
 from services.cases.docket.domain.lifecycle import Capacity
 from services.cases.docket.domain.matter import Deadline, Matter
 from services.cases.docket.domain.papers import paper_kind
 from services.cases.docket.store.matters import save_deadline
-from services.cases.docket.store.postings import add_unopened, save_posting
+from services.cases.docket.store.postings import add_unopened, has_overdue_opening, save_posting
 from services.cases.docket.usecases.expulsions import sync_cancellation
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Scope
@@ -30,12 +34,25 @@ async def needs_posting(db: Reader, member_id: str) -> bool:
 
 
 async def track_paper(tx: Transaction, case: Matter) -> Matter:
-    """Track the latest docket entry, which is a paper. It must be posted if the respondent cannot open it."""
-    if deadlines_awaiting(case, [case.version]):
+    """Track the latest docket entry, which is a paper. It must be posted if the respondent cannot open it.
+
+    Nothing waits for a paper that starts no deadline, such as a final ruling. So that one is also posted if the
+    respondent has not opened the case since an earlier paper had to be.
+    """
+    is_awaited = bool(deadlines_awaiting(case, [case.version]))
+    if is_awaited:
         await add_unopened(tx, case.id, case.version)
 
-    for member_id in await without_access(tx, case.holders_of(Capacity.RESPONDENT)):
-        case = await require_posting(tx, case, member_id, case.version)
+    (respondent,) = case.holders_of(Capacity.RESPONDENT)
+    if await needs_posting(tx, respondent):
+        return await require_posting(tx, case, respondent, case.version)
+
+    if (
+        not is_awaited
+        and has_been_on_hold(case)
+        and await has_overdue_opening(tx, case.id, respondent)
+    ):
+        return await require_posting(tx, case, respondent, case.version, unopened_at=tx.now)
     return case
 
 

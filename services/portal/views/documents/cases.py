@@ -82,7 +82,8 @@ async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
         raise not_found()
 
     address = await read_address(page, posting)
-    is_addressed = posting is not None and not posting.was_issued_online
+    # A paper that waited to be opened keeps its text, and has the address on its cover letter.
+    is_addressed = posting and not (posting.was_issued_online and number in today.opening_days)
     issued, paper = await _read_letter(page, today, entry, address.lines if is_addressed else ())
 
     papers = [paper]

@@ -145,6 +145,18 @@ async def test_a_member_with_dead_addresses_is_heard_and_appeals_by_post(
         assert (appeal["is_in_time"], appeal["stay"]) == (True, "granted")
         assert mails.to(address) == []
 
+        # The receipt goes by post too. It has no cover letter, so it has the address itself.
+        await scenario.with_role(Role.REGISTRAR).request(
+            "PUT",
+            f"/v1/members/{scenario.units[0]}/extras",
+            dict.fromkeys(["contact_person", "function", "remark"])
+            | {"postal_address": "示例街1号"},
+            headers={"If-Match": "*"},
+            expect=200,
+        )
+        (receipt,) = await print_letter(officer, await scenario.officer(1).get(path_of(decided)))
+        assert "示例街1号" in "".join(receipt.body)
+
 
 async def test_a_member_that_never_looks_cannot_stall_its_case(suite: Suite) -> None:
     async with association(suite, 1) as scenario:

@@ -431,3 +431,57 @@ async def test_a_paper_from_before_the_upgrade_keeps_its_deadline(office):
 
     missed = (await office.officer().list_all(f"{case.path}/docket"))[-1]
     assert (missed["action"], missed["details"]["due_on"]) == ("missed", due_on)
+
+
+async def test_an_ending_is_recorded_after_a_suspension_with_a_restart_was_cut_short(office):
+    case = await heard(office)
+    decided = await case.as_officer(2, "decision", EXPULSION)
+    await advance_days(office, 6)
+    await suspend(case, 100)
+    await post_today(case, decided["version"])
+    await suspend(case, 0)
+    await advance_days(office, 16)
+    ended = Effect("ended", effective_on=await day_in(office, 0))
+    assert (await standing(case))["effective_on"] == str(ended.effective_on)
+
+    async with office.database.begin() as tx:
+        await record_cancellation_effect(tx, case.id, ended)
+
+    assert (await office.officer().list_all(f"{case.path}/docket"))[-1]["action"] == "effect"
+
+
+async def test_a_member_that_never_looks_gets_the_ruling_on_its_appeal_by_post(office):
+    case = await heard(office)
+    decided = await case.as_officer(2, "decision", EXPULSION)
+    await advance_days(office, 6)
+    await post_today(case, decided["version"])
+    await record_letter(case, "reconsideration-request")
+    assert await unposted_kinds(office) == ["appeal-receipt"]
+    await advance_days(office, 16)
+    await case.assign(3, "reviewer")
+
+    await case.as_officer(3, "reconsideration", {**STATEMENT, "outcome": "confirmed"})
+
+    assert await unposted_kinds(office) == ["reconsideration"]
+
+
+async def test_a_member_that_never_looks_learns_by_post_that_its_time_is_shorter(office):
+    case = await served(office)
+    await suspend(case, 100)
+    await advance_days(office, 6)
+    await post_today(case, SERVICE)
+
+    await suspend(case, 0)
+
+    assert await unposted_kinds(office) == ["deadline"]
+
+
+async def test_a_member_that_has_opened_its_case_since_gets_later_papers_online(office):
+    case = await served(office)
+    await advance_days(office, 6)
+    await post_today(case, SERVICE)
+    await view(case)
+
+    await suspend(case, 100)
+
+    assert await unposted_kinds(office) == []
