@@ -230,6 +230,19 @@ async def last_translation_number(tx: Transaction) -> int:
     return await tx.value("SELECT max(number) FROM translations") or 0
 
 
+_TRANSLATIONS_AFTER = (
+    select(translations)
+    .where(translations.c.translated_at > bindparam("instant"))
+    .order_by(translations.c.number)
+)
+
+
+async def translations_after(db: Reader, instant: datetime) -> list[Translation]:
+    """Return the changes of translations that were made after ``instant``, oldest first."""
+    rows = await db.rows(_TRANSLATIONS_AFTER, instant=instant)
+    return [from_row(Translation, row) for row in rows]
+
+
 async def save_translation(tx: Transaction, translation: Translation) -> None:
     await tx.save(translations, to_row(translations, translation))
 

@@ -1,6 +1,6 @@
 """Drafts of amendment proposals. A draft has no effect and triggers no notifications until it is submitted."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import datetime
@@ -14,9 +14,12 @@ from services.amendments.convention.domain.changes import (
     TextChange,
     with_insertions,
 )
+from services.amendments.convention.domain.provision import ConventionText, Translation
 from services.amendments.convention.domain.rules import SetRule
+from services.amendments.convention.domain.version import Version
 from services.amendments.convention.errors import CitedNumberUnavailable
 from services.amendments.drafts.errors import DraftSubmitted
+from services.amendments.proposals.domain.merging import merge_paragraphs
 from services.amendments.proposals.domain.rebasing import Amendment
 from services.amendments.proposals.errors import BaseOutdated
 from shared.kernel.actor import Actor, Role, Subject
@@ -29,6 +32,7 @@ class ProposalDraft:
 
     - ``id``: random, because anyone who knows the id can read the draft.
     - ``member_id``: the member that owns the draft, or None if a secretary wrote it for the association's office.
+    - ``updated_at``: when the content was last saved. Corrections of the text since then make the draft outdated.
     - ``proposal_id``: the proposal that was created from the draft, once it has been submitted.
     """
 
@@ -57,6 +61,15 @@ class ProposalDraft:
             return []
         editing_actions = ["change", "removal", "new-address"]
         return editing_actions if is_outdated else ["submission", *editing_actions]
+
+    def predates_correction(self, base: Version, corrections: Sequence[Translation]) -> bool:
+        """Check whether the draft would undo a later import, or later ``corrections`` of translations.
+
+        Both change the text of the version ``base`` without changing its number.
+        """
+        if self.draft.changes and base.was_imported_after(self.updated_at):
+            return True
+        return with_corrections(self.draft, base.text, corrections) != self.draft
 
     def check_editable_by(self, actor: Actor) -> None:
         """Check that ``actor`` may edit, submit or discard this draft.
@@ -114,6 +127,74 @@ def rebase_draft(draft: ProposalContent, origin: BaseVersion, latest: BaseVersio
 
     content = replace(draft, changes=tuple(changes), rule_changes=tuple(rules))
     return RebasedDraft(content, tuple(conflicts))
+
+
+def rebase_after_import(draft: ProposalContent, latest: BaseVersion) -> RebasedDraft:
+    """Bring a draft onto ``latest`` after an import has replaced the text that the draft was written against.
+
+    Without that text, the author's changes cannot be told from the import's, so each of them is a conflict.
+    """
+    changes = tuple(_with_current_wording(change, latest) for change in draft.changes)
+    conflicts = tuple(change.id for change in changes if not isinstance(change, InsertProvision))
+    return RebasedDraft(replace(draft, changes=changes), conflicts)
+
+
+def with_corrections(
+    draft: ProposalContent, text: ConventionText, corrections: Sequence[Translation]
+) -> ProposalContent:
+    """Merge the translations that were corrected after ``draft`` was written into the draft's own.
+
+    ``text`` is the draft's version, which has the ``corrections`` already. A translation that conflicts is left out.
+    """
+    changes = tuple(
+        _with_corrected_translation(change, text, corrections) for change in draft.changes
+    )
+    return replace(draft, changes=changes)
+
+
+def resaved_with_corrections(
+    draft: ProposalContent,
+    stored: ProposalContent,
+    text: ConventionText,
+    corrections: Sequence[Translation],
+) -> ProposalContent:
+    """Merge ``corrections`` into the translations that ``draft`` repeats from the ``stored`` draft.
+
+    A translation that conflicts stays, because the author has rewritten that paragraph and saves it again.
+    """
+    stored_translations = {change.id: _translation_of(change) for change in stored.changes}
+
+    changes = []
+    for change in draft.changes:
+        is_repeated = _translation_of(change) == stored_translations.get(change.id)
+        merged = _with_corrected_translation(change, text, corrections)
+        changes.append(merged if is_repeated and _translation_of(merged) else change)
+    return replace(draft, changes=tuple(changes))
+
+
+def _translation_of(change: TextChange) -> str | None:
+    if isinstance(change, ReplaceProvision) and change.texts.get("zh"):
+        return change.texts.get("en")
+    return None
+
+
+def _with_corrected_translation(
+    change: TextChange, text: ConventionText, corrections: Sequence[Translation]
+) -> TextChange:
+    own = _translation_of(change)
+    if not (own and isinstance(change, ReplaceProvision) and change.id in text.by_id):
+        return change
+
+    # Undo the corrections, to get the translation that the author began with.
+    current = text.get(change.id).texts.get("en")
+    original = current
+    for correction in reversed(corrections):
+        if correction.provision_id == change.id and correction.after == original:
+            original = correction.before
+
+    if original is None or current in (original, own):
+        return change
+    return replace(change, texts={**change.texts, "en": merge_paragraphs(original, current, own)})
 
 
 def _renumbered(

@@ -21,7 +21,7 @@ from services.amendments.convention.schemas.parts import (
 )
 from services.amendments.convention.schemas.texts import ProvisionId, RedlineOut
 from shared.http.responses.views import View, request_example, response_example
-from shared.http.strict import Body, Int32
+from shared.http.strict import Body, Int32, Moment
 
 _CHANGE: dict[str, JsonValue] = {
     "kind": "replace",
@@ -56,6 +56,12 @@ class RebaseChanges(Body):
     base_version: Annotated[Int32, Field(ge=1)]
     changes: Annotated[list[UnfinishedChangeIn], Field(default_factory=list, max_length=200)]
     rule_changes: Annotated[list[RuleChangeIn], Field(default_factory=list, max_length=50)]
+    written_at: Annotated[
+        Moment | None,
+        Field(
+            description="The draft's `updated_at`, or the proposal's `created_at`. Translations that were corrected since are merged too. If the text was imported again since, every replacement and repeal is a conflict."
+        ),
+    ] = None
 
     def draft(self) -> ProposalContent:
         return ProposalContent(
@@ -184,7 +190,7 @@ class ProposalDraftOut(ListedDraftOut):
     is_outdated: Annotated[
         bool,
         Field(
-            description="True if the convention has changed since the draft was saved. It must then be saved again, with its present `base_version`."
+            description="True if the convention was amended or imported again since the draft was saved, or a translation that the draft replaces was corrected. Send the changes to `POST /v1/proposal-drafts/rebase`, check the result, and save it."
         ),
     ]
     proposal_id: Annotated[

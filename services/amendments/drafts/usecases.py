@@ -2,6 +2,7 @@
 
 import asyncio
 import secrets
+from datetime import datetime
 
 from services.amendments.convention import store as convention
 from services.amendments.convention.domain.changes import BaseVersion, ProposalContent
@@ -10,7 +11,10 @@ from services.amendments.drafts.domain import (
     ProposalDraft,
     RebasedDraft,
     normalize_draft,
+    rebase_after_import,
     rebase_draft,
+    resaved_with_corrections,
+    with_corrections,
 )
 from services.amendments.proposals.domain.entry import Meeting
 from services.amendments.proposals.domain.proposal import Proposal
@@ -21,6 +25,7 @@ from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, subject_of
 from shared.kernel.ids import ID_DIGITS
 from shared.kernel.versions import ExpectedVersions
+from shared.stores.rulebook.rulebooks import newest_rulebook
 
 
 async def draft_proposal(
@@ -64,24 +69,41 @@ async def change_draft(
     expected.check(stored.version)
 
     latest = await convention.get_base(tx)
+    if corrections := await convention.translations_after(tx, stored.updated_at):
+        origin = await convention.get_version(tx, stored.base_version)
+        draft = resaved_with_corrections(draft, stored.draft, origin.text, corrections)
+
     stored.draft = await _prepare_for_saving(tx, draft, base_version, latest)
     stored.base_version = latest.number
     await _save_changed(tx, stored)
 
 
 async def rebase(
-    db: Reader, draft: ProposalContent, base_version: int, latest: BaseVersion
+    db: Reader,
+    draft: ProposalContent,
+    base_version: int,
+    latest: BaseVersion,
+    written_at: datetime | None = None,
 ) -> RebasedDraft:
     """Bring a draft that was written against ``base_version`` onto ``latest``, without storing it.
 
-    Raises ``BaseOutdated`` if there is no such version.
+    With ``written_at``, later imports and corrections of translations count too. Raises ``BaseOutdated`` if there is
+    no such version.
     """
-    if base_version == latest.number:
+    if base_version == latest.number and written_at is None:
         return RebasedDraft(draft)
     if base_version > latest.number:
         raise BaseOutdated(latest_version=latest.number)
 
     version = await convention.get_version(db, base_version)
+    if written_at and version.was_imported_after(written_at):
+        return rebase_after_import(draft, latest)
+    if written_at:
+        corrections = await convention.translations_after(db, written_at)
+        draft = await asyncio.to_thread(with_corrections, draft, version.text, corrections)
+    if base_version == latest.number:
+        return RebasedDraft(draft)
+
     rulebook = await convention.get_rulebook(db, version.rulebook_version)
     origin = BaseVersion(version.number, version.text, rulebook)
     return await asyncio.to_thread(rebase_draft, draft, origin, latest)
@@ -97,9 +119,7 @@ async def submit_draft(
     stored = await _lock_editable_draft(tx, draft_id, actor)
     expected.check(stored.version)
 
-    await convention.lock_convention(tx)
-    latest = await convention.get_base(tx)
-    stored.draft = await _normalize(tx, stored.draft, stored.base_version, latest)
+    stored.draft = await _prepare_for_submission(tx, stored)
     proposal = await submit_proposal(tx, actor, stored.base_version, stored.draft)
 
     stored.proposal_id = proposal.id
@@ -117,9 +137,7 @@ async def record_without_ballot(
     """
     stored = await _lock_editable_draft(tx, draft_id, actor)
 
-    await convention.lock_convention(tx)
-    latest = await convention.get_base(tx)
-    stored.draft = await _normalize(tx, stored.draft, stored.base_version, latest)
+    stored.draft = await _prepare_for_submission(tx, stored)
     proposal = await record_change(tx, actor, stored.base_version, stored.draft, meeting)
 
     stored.proposal_id = proposal.id
@@ -138,7 +156,8 @@ async def regenerate_draft_id(tx: Transaction, draft_id: str, actor: Actor) -> s
     stored = await _lock_editable_draft(tx, draft_id, actor)
     await store.delete_draft(tx, draft_id)
     stored.id = _secret_id()
-    await _save_changed(tx, stored)
+    stored.version += 1  # ``updated_at`` stays, because the content is as outdated as before
+    await store.save_draft(tx, stored)
     return stored.id
 
 
@@ -165,6 +184,19 @@ async def _prepare_for_saving(
     if rebased.conflicts:
         raise BaseOutdated(latest_version=latest.number)
     return await _normalize(tx, rebased.content, latest.number, latest)
+
+
+async def _prepare_for_submission(tx: Transaction, stored: ProposalDraft) -> ProposalContent:
+    """Lock the convention, and validate the draft against it. Raises the errors of ``normalize_draft``."""
+    await convention.lock_convention(tx)
+    version = await convention.get_latest_version(tx)
+    latest = BaseVersion(version.number, version.text, await newest_rulebook(tx))
+    content = await _normalize(tx, stored.draft, stored.base_version, latest)
+
+    corrections = await convention.translations_after(tx, stored.updated_at)
+    if stored.predates_correction(version, corrections):
+        raise BaseOutdated(latest_version=latest.number)
+    return content
 
 
 async def _normalize(

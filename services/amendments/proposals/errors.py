@@ -93,7 +93,7 @@ class ObjectionNotPossible(Conflict):
 class BaseOutdated(Conflict):
     """A proposal must be based on the latest version of the convention, which is version ``latest_version``.
 
-    A draft for an earlier version is refused only if it conflicts with a later amendment.
+    A draft that `is_outdated` cannot be submitted. It can be saved again, unless it conflicts with a later amendment.
     `POST /v1/proposal-drafts/rebase` lists the conflicts.
     """
 

@@ -8,12 +8,14 @@ from services.amendments.convention.domain.provision import ConventionText
 _NUMERAL = r"[\d一二两三四五六七八九十百千]"
 _SHARE = re.compile(
     rf"{_NUMERAL}分之{_NUMERAL}|半数|(?<![\d/])\d{{1,2}}[/／]\d{{1,2}}(?![\d/])|\bmajority\b|\bhalf of\b"
+    r"|\d\s?[%％]|\bper ?cent\b"
     r"|\b(?:a|one|two|three|four|five|six|seven|eight|nine)[- ]"
     r"(?:half|third|quarter|fourth|fifth|sixth|eighth|tenth|twentieth)s?\b(?![- ]part)",
     re.IGNORECASE,
 )
 _DEFAULT_SHARE = re.compile(
     rf"(?<!{_NUMERAL})(?:三分之二|十分之一|2[/／]3|1[/／]10)(?!{_NUMERAL})"
+    r"|(?<![\d.．])10\s?(?:[%％]|per ?cent\b)"
     r"|\b(?:majority of (?:at least )?)?two[- ]thirds(?: majority)?\b|\b(?:a|one)[- ]tenth\b",
     re.IGNORECASE,
 )

@@ -102,6 +102,7 @@ class RebaseInput(Input):
     base_version: int
     changes: list[ChangeInput]
     rule_changes: list[RuleChangeInput]
+    written_at: datetime | None = None
 
 
 class MinutesInput(Input):

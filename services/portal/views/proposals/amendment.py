@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
+from hashlib import sha256
 from typing import NamedTuple
 
 from services.portal.client.amendments.proposals import ProposedTextChange, RuleChange
@@ -46,7 +47,8 @@ class ChangeValues:
     """One change to a provision.
 
     ``texts`` is in the binding language. ``present_en`` is the translation that the row started with. If ``texts_en``
-    still equals it, the translation is marked as outdated, unless ``translation_fits``.
+    still equals it, the translation is marked as outdated, unless ``translation_fits``. ``present_digest`` identifies
+    the binding text that the row started with.
 
     ``has_conflict`` is true if a later amendment has changed the provision too. ``own_texts`` and ``own_texts_en`` are
     the author's wording and translation, if they could not be merged with that amendment.
@@ -58,6 +60,7 @@ class ChangeValues:
     texts: str = ""
     texts_en: str = ""
     present_en: str = ""
+    present_digest: str = ""
     translation_fits: bool = False
     has_conflict: bool = False
     own_texts: str = ""
@@ -132,6 +135,7 @@ class Amendment:
         old = present.texts if present else Text()
 
         row = ChangeValues(change.kind, change.id, change.parent or "")
+        row.present_digest = sha256((old.zh or old.en or "").encode()).hexdigest()
         if self.binding == "en":
             row.texts = proposed.en or old.en or ""
         else:

@@ -11,7 +11,7 @@ from services.portal.client.amendments.proposal_drafts import (
     BaseText,
     Draft,
 )
-from services.portal.client.amendments.proposals import ProposalOrDraft
+from services.portal.client.amendments.proposals import Proposal, ProposalOrDraft
 from services.portal.client.lookups import Rulebook
 from services.portal.views.proposals.amendment import Amendment
 from services.portal.views.proposals.annex_form import AnnexForm
@@ -20,7 +20,7 @@ from services.portal.views.proposals.editor_form import (
     EditorForm,
     rows_of,
 )
-from services.portal.views.proposals.outdated_rows import rebase_rows, rows_of_saved
+from services.portal.views.proposals.outdated_rows import correct_rows, rebase_rows, rows_of_saved
 from services.portal.web.citations import full_labels
 from services.portal.web.forms import FORM, ActionTexts
 from services.portal.web.i18n import _, _l, choose_translation
@@ -100,7 +100,7 @@ async def change_draft(page: CurrentPage, id: str) -> Response:
 
 
 async def _edit(
-    page: Page, draft: Draft | None, start: ProposalOrDraft | None, provision: str = ""
+    page: Page, draft: Draft | None, start: Draft | Proposal | None, provision: str = ""
 ) -> Response:
     """Show or handle the amendment editor, which saves to ``draft`` or to a new draft.
 
@@ -165,8 +165,15 @@ async def _load_submitted_rows(page: Page, form: EditorForm, amendment: Amendmen
     rules = [row.values for row in form.rule_changes.all_rows]
     written_for = _parse_version(form.base_version.value, amendment.version)
     if written_for >= amendment.version:
-        amendment.load(changes, rules)
-        return True
+        corrected = correct_rows(amendment, changes, rules)
+        amendment.load(corrected.changes, corrected.rules)
+        if corrected.needs_review:
+            form.add_error(
+                _(
+                    "The text was corrected while you were editing. Check the marked changes, then save again."
+                )
+            )
+        return not corrected.needs_review
 
     # Rows that were replaced by those of a colleague are on the latest version already.
     replaced = [change.field for change in form.changes_by_others if not change.is_disputed]

@@ -101,6 +101,7 @@ class ProvisionChangeRow(FieldGroup):
     id = HiddenField()
     parent = HiddenField()
     present_en = HiddenField()
+    present_digest = HiddenField()
     has_conflict = HiddenField()
     own_texts = HiddenField()
     own_texts_en = HiddenField()
@@ -130,6 +131,7 @@ class ProvisionChangeRow(FieldGroup):
             texts=self.texts.value,
             texts_en=self.texts_en.value,
             present_en=self.present_en.value,
+            present_digest=self.present_digest.value,
             translation_fits=self.translation_fits.value,
             has_conflict=bool(self.has_conflict.value),
             own_texts=self.own_texts.value,

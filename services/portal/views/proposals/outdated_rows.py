@@ -5,6 +5,7 @@ from dataclasses import dataclass, replace
 
 from services.portal.client.amendments.proposal_drafts import (
     ChangeInput,
+    Draft,
     RatioInput,
     RebasedChanges,
     RebaseInput,
@@ -12,7 +13,7 @@ from services.portal.client.amendments.proposal_drafts import (
     TermInput,
     TextInput,
 )
-from services.portal.client.amendments.proposals import ProposalOrDraft, ProposedTextChange
+from services.portal.client.amendments.proposals import Proposal, ProposedTextChange
 from services.portal.client.lookups import Ratio, Term
 from services.portal.client.models import Text
 from services.portal.views.proposals.amendment import CHANGES, Amendment, ChangeValues, RuleValues
@@ -30,9 +31,13 @@ class RebasedRows:
     needs_review: bool = False
 
 
-async def rows_of_saved(page: Page, amendment: Amendment, saved: ProposalOrDraft) -> RebasedRows:
+async def rows_of_saved(page: Page, amendment: Amendment, saved: Draft | Proposal) -> RebasedRows:
     """Return the rows for a draft or proposal, on the version of ``amendment``."""
-    if saved.base_version == amendment.version:
+    if (
+        isinstance(saved, Draft)
+        and not saved.is_outdated
+        and saved.base_version == amendment.version
+    ):
         changes = [amendment.values_of(change) for change in saved.changes]
         return RebasedRows(changes, [amendment.rule_values_of(rule) for rule in saved.rule_changes])
 
@@ -43,6 +48,7 @@ async def rows_of_saved(page: Page, amendment: Amendment, saved: ProposalOrDraft
             RuleChangeInput(key=rule.key, value=value_input(rule.value))
             for rule in saved.rule_changes
         ],
+        written_at=saved.updated_at if isinstance(saved, Draft) else saved.created_at,
     )
     return _rows_of(amendment, written, await page.api.proposal_drafts.rebase(written))
 
@@ -79,6 +85,40 @@ async def rebase_rows(
         ],
         rules=[merged_rules.get(row.key, row) for row in rules],
         needs_review=rebased.needs_review,
+    )
+
+
+def correct_rows(
+    amendment: Amendment, changes: Sequence[ChangeValues], rules: Sequence[RuleValues]
+) -> RebasedRows:
+    """Return the rows of an editor that was open during an import or a correction of a translation.
+
+    Neither makes a new version, so the earlier text is gone, and nothing can be merged.
+    """
+    rows = [_corrected_row(amendment, row) for row in changes]
+    needs_review = any(
+        (new.own_texts, new.own_texts_en) != (old.own_texts, old.own_texts_en)
+        for old, new in zip(changes, rows, strict=True)
+    )
+    return RebasedRows(rows, list(rules), needs_review)
+
+
+def _corrected_row(amendment: Amendment, row: ChangeValues) -> ChangeValues:
+    if row.kind != "replace" or not row.present_digest:
+        return row
+
+    current = amendment.values_of(ProposedTextChange(kind="replace", id=row.id))
+    own_texts_en = row.translation or row.own_texts_en
+    if row.present_digest != current.present_digest:
+        return replace(current, has_conflict=True, own_texts=row.texts, own_texts_en=own_texts_en)
+    if row.present_en == current.present_en:
+        return row
+    return replace(
+        row,
+        texts_en=current.texts_en,
+        present_en=current.present_en,
+        translation_fits=False,
+        own_texts_en=own_texts_en,
     )
 
 

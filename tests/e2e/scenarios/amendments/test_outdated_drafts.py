@@ -143,6 +143,48 @@ async def test_a_colleagues_version_is_not_merged_a_second_time(
     assert HtmlForm(shown).values[BOX] == ["期限为五年。\n应当立即公告。"]
 
 
+async def translate(author: PortalClient, provision: str, text: str) -> None:
+    body = {"provision_id": provision, "text": text, "reasons": "更正译文。"}
+    await author.api.post("/v1/convention/translations", body, expect=201)
+
+
+TRANSLATED_CHANGE = {
+    BOX: "期限为二年。\n应当及时公告。",
+    f"{BOX}_en": "Two days.\nPublish it soon.",
+}
+
+
+@pytest.mark.parametrize(("way", "article"), [("draft", "art_10"), ("copy", "art_11")])
+async def test_the_editor_keeps_a_translation_that_was_corrected_since(
+    scenario: Scenario, author: PortalClient, way: str, article: str
+) -> None:
+    await translate(author, article, "Two days.\nPublish it.")
+    fields = TITLE_AND_REASONS | TRANSLATED_CHANGE
+    draft = await read_saved(
+        author, await author.submit(f"{NEW_DRAFT_PAGE}?provision={article}", fields)
+    )
+    path = f"{page_of(draft)}/change"
+    if way == "copy":
+        changes = [{"kind": "replace", "id": article, "texts": draft["changes"][0]["texts"]}]
+        path = f"{NEW_DRAFT_PAGE}?again={await propose(scenario, changes)}"
+    await translate(author, article, "Two years.\nPublish it.")
+
+    saved = await read_saved(author, await author.submit(path))
+
+    assert saved["changes"][0]["texts"]["en"] == "Two years.\nPublish it soon."
+
+
+async def test_an_open_editor_shows_a_translation_that_was_corrected(author: PortalClient) -> None:
+    await translate(author, "art_12", "Two days.\nPublish it.")
+    form = await author.open_form(f"{NEW_DRAFT_PAGE}?provision=art_12")
+    await translate(author, "art_12", "Two years.\nPublish it.")
+
+    shown = await author.send(form, TITLE_AND_REASONS | TRANSLATED_CHANGE)
+
+    assert HtmlForm(shown).values[f"{BOX}_en"] == ["Two years.\nPublish it."]
+    assert "Publish it soon." in text_of(shown).partition("Your earlier translation")[2]
+
+
 async def test_the_page_says_from_when_an_amendment_applies_that_was_published_late(
     scenario: Scenario, author: PortalClient
 ) -> None:

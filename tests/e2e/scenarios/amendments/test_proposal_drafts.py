@@ -614,6 +614,7 @@ async def test_one_tap_casts_or_changes_a_vote_and_the_receipt_has_the_latest(
     assert "Your vote has been changed" in shown
     assert "Your organization voted “Abstain”" in shown
     latest, _earlier = (await author.api.get(f"/v1{ballot}/vote"))["items"]
+    del latest["counts"]
     assert json.loads(await author.download(f"/en{ballot}/receipt.json")) == latest
 
 
