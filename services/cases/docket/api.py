@@ -15,7 +15,7 @@ from starlette.responses import Response
 
 from services.cases.docket.domain.acts import INPUT_TYPES, ActionInput
 from services.cases.docket.domain.document import MAX_DOCUMENT_BYTES
-from services.cases.docket.domain.expulsion import proposed_effective_date
+from services.cases.docket.domain.expulsion import last_fixed_date, proposed_effective_date
 from services.cases.docket.domain.lifecycle import Action, Capacity, Procedure
 from services.cases.docket.domain.matter import Matter
 from services.cases.docket.domain.procedures import (
@@ -205,8 +205,12 @@ class CasesContext(RequestContext):
 
         if {Action.DECISION, Action.RECONSIDERATION}.intersection(view.allowed_actions):
             rulebook = await find_rulebook(self.db, row.rulebook_version) or REFERENCE_RULEBOOK
-            effective_on = proposed_effective_date(rulebook, civil_day(row.now, self.db.zone))
-            view = view.model_copy(update={"proposed_effective_on": effective_on})
+            today = civil_day(row.now, self.db.zone)
+            dates = {
+                "proposed_effective_on": proposed_effective_date(rulebook, today),
+                "last_fixed_effective_on": last_fixed_date(rulebook, today),
+            }
+            view = view.model_copy(update=dates)
 
         # A case has its postings, and an inspection its list of members that have not answered.
         if procedure not in (VIOLATION_CASE, INSPECTION):

@@ -34,6 +34,11 @@ def proposed_effective_date(rulebook: Rulebook, today: date) -> date:
     return rulebook.last_day(RECONSIDERATION_TERM, today) + ONE_DAY
 
 
+def last_fixed_date(rulebook: Rulebook, ruled_on: date) -> date:
+    """Return the last date of a cancellation that stays as entered. A later one moves with the time to appeal."""
+    return rulebook.term(RECONSIDERATION_TERM).last_day(ruled_on)
+
+
 def with_default_date(matter: Matter, ruling: RulingT, rulebook: Rulebook, today: date) -> RulingT:
     """Return a new ruling with the default date, if it imposes a cancellation and names none."""
     before = matter.standing
@@ -70,8 +75,7 @@ def _follows_time_to_appeal(matter: Matter, rulebook: Rulebook, zone: ZoneInfo) 
     if effect and effect.outcome == "ended":
         return False
 
-    ruled_on = _imposed_on(matter, zone)
-    return standing.effective_on > rulebook.term(RECONSIDERATION_TERM).last_day(ruled_on)
+    return standing.effective_on > last_fixed_date(rulebook, _imposed_on(matter, zone))
 
 
 def awaits_delivery(matter: Matter, rulebook: Rulebook, zone: ZoneInfo) -> bool:

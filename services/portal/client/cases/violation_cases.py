@@ -36,6 +36,7 @@ class Case(Matter):
     waits_until: date | None = None
     lacks_officer: str | None = None
     proposed_effective_on: date | None = None
+    last_fixed_effective_on: date | None = None
     result_number: int | None = None
     watched_days: list[Commitment] = []
     conflicts: list[OfficerConflict] = []

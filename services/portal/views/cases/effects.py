@@ -9,13 +9,11 @@ from fastapi import APIRouter, Query, Response
 from pydantic import BaseModel
 
 from services.portal.client.lookups import Ratio
-from services.portal.views.cases.case_file import APPEAL
 from services.portal.views.cases.loading import LoadedCase, load_case
 from services.portal.web.effects import (
     EffectPage,
     EffectPreview,
     effect_response,
-    last_day_of,
     past_date_warning,
     read_today,
     rule_in,
@@ -43,15 +41,15 @@ class RulingChoices(BaseModel):
 class RulingContext:
     """What the effect of a ruling depends on, besides its form.
 
-    ``appeal_until`` is the last day of an appeal period that starts today, without holidays. ``measure`` is the
-    sanction in force. ``pending_on`` is the date of a cancellation in force that has yet to end the membership.
-    ``default_on`` is the date that the API gives a new cancellation without one. It is None if the visitor cannot rule.
+    ``measure`` is the sanction in force. ``pending_on`` is the date of a cancellation in force that has yet to end the
+    membership. The API gives a new cancellation the date ``default_on`` if it has none, and moves a date after
+    ``appeal_until`` with the time to appeal. Both are None if the visitor cannot rule.
     """
 
     name: str
     is_member: bool
     today: date
-    appeal_until: date
+    appeal_until: date | None
     formats: Formats
     measure: str | None = None
     pending_on: date | None = None
@@ -173,7 +171,7 @@ def describe_publication(name: str, *, has_breach: bool, may_need_approval: bool
 
 def _describe_expulsion(effective_on: date | None, case: RulingContext) -> list[str]:
     """Describe a new cancellation of membership. A date after the appeal period moves with that period."""
-    if case.default_on is None:
+    if case.default_on is None or case.appeal_until is None:
         return [_("You cannot decide this case now. Go back to its page.")]
 
     day = effective_on or case.default_on
@@ -250,10 +248,6 @@ def _describe_lifting(choices: RulingChoices, case: RulingContext) -> str:
 async def _load_context(page: Page, id: str) -> RulingContext:
     file, today = await asyncio.gather(load_case(page, id), read_today(page))
 
-    # A case keeps the rules under which it was opened.
-    version = next((deadline.rulebook_version for deadline in file.case.deadlines), None)
-    rulebook = await page.site.texts.rulebook(version)
-
     member_id = file.case.respondent.member_id if file.case.respondent else None
     member = await page.api.members.get(member_id or "")
 
@@ -263,7 +257,7 @@ async def _load_context(page: Page, id: str) -> RulingContext:
         name=localized(member.name),
         is_member=member.status == "member",
         today=today,
-        appeal_until=last_day_of(rule_in(rulebook, APPEAL), today),
+        appeal_until=file.case.last_fixed_effective_on,
         formats=page.formats,
         measure=file.measure,
         pending_on=None if file.has_ended_membership else effective_on,
