@@ -46,6 +46,11 @@ NOT_SENT_BY_ROUTES = {
 """Errors of background work: reading an imported file, and handling events."""
 
 READS_WITH_A_CONFLICT = {
+    "read_promulgation_days": [
+        "convention_not_imported",
+        "not_allowed_now",
+        "other_proposal_first",
+    ],
     "download_circular_document": ["content_blocked"],
     "download_document": ["document_erased"],
     "download_reply_files": ["roster_not_ready"],

@@ -48,8 +48,9 @@ BLANK_IN_WRITES = {
     "issue_interpretation effective_on": "today, or after the notice that its rules need. Never earlier",
     "draft_proposal in_force_on": ON_PUBLICATION,
     "change_proposal_draft in_force_on": ON_PUBLICATION,
+    "rebase_changes written_at": "now. Nothing is stored",
     "submit_proposal in_force_on": ON_PUBLICATION,
-    "promulgate_proposal in_force_on": "the day that the members voted for, or else today",
+    "promulgate_proposal in_force_on": "the day that the members voted for, or else the earliest possible one",
     # notifications
     "draft_circular acknowledge_by": "the rulebook's period",
     "edit_circular acknowledge_by": RULEBOOK_OR_ORIGINAL,

@@ -18,7 +18,7 @@ class InterpretationNote(Model):
     text: Text
     effective_on: date
     stale_since: int | None
-    superseded_on: date | None
+    superseded_on: date | None = None
 
     @property
     def last_day(self) -> date | None:
@@ -31,7 +31,7 @@ class Interpretation(InterpretationNote):
     convention_version: int
     reasons: Text
     in_own_case: bool
-    is_superseded: bool
+    is_superseded: bool = False
     supersedes: str | None
     superseded_by: str | None
     issued_at: datetime
