@@ -66,6 +66,14 @@ Index(
     "ix_matters_of_authority", matters.c.id, postgresql_where=text("'authority' = ANY (visible_to)")
 )
 
+moved_reports = Table(
+    "moved_reports",
+    metadata,
+    Column("case_id", IdText, ForeignKey("matters.id"), primary_key=True),
+    Column("report_id", IdText, ForeignKey("matters.id"), primary_key=True),
+    comment="The reports that have left a case's file. Their authors stay confidential in that case",
+)
+
 participants = Table(
     "participants",
     metadata,

@@ -18,6 +18,13 @@ _RELATED_FILES = """ARRAY(
 )"""
 """SQL array of a matter's file, and of the files of the matters that led to its cases, also to merged ones."""
 
+_RELATED_MATTERS = f"""ARRAY(
+    SELECT id FROM matters WHERE file_id = ANY ({_RELATED_FILES})
+    UNION SELECT moved.report_id FROM moved_reports AS moved JOIN matters AS filed ON filed.id = moved.case_id
+    WHERE filed.file_id = :file
+)"""  # noqa: S608 - only constants are inserted
+"""SQL array of the matters in those files, and of the reports that have moved from the matter's file to another."""
+
 _COMPLAINTS = f"""
     SELECT m.id, s.name, s.postal_address, own.*, ARRAY(
         SELECT holder FROM participants WHERE matter_id = m.id AND capacity IN ('reporter', 'informant')
@@ -33,12 +40,12 @@ _COMPLAINTS = f"""
             ))) AS texts
         FROM docket_entries AS e WHERE e.matter_id = m.id AND e.action = ANY (:actions)
     ) AS own
-    WHERE m.id LIKE 'rpt%' AND m.file_id = ANY ({_RELATED_FILES})
+    WHERE m.id LIKE 'rpt%' AND m.id = ANY ({_RELATED_MATTERS})
 """  # noqa: S608 - only constants are inserted
 
 
 async def complaints_behind(tx: Transaction, matter: Matter) -> list[Complaint]:
-    """Return the reports in a matter's file, and in the files of the matters that led to its cases."""
+    """Return the reports that are or were in a matter's file, or in the files of the matters that led to its cases."""
     rows = await tx.rows(
         _COMPLAINTS,
         matter=matter.id,
@@ -80,7 +87,7 @@ _UNITS = f"""
     SELECT p.holder, p.capacity = 'reported' AS is_reported
     FROM participants AS p JOIN matters AS m ON m.id = p.matter_id
     WHERE p.capacity IN ('reporter', 'informant', 'reported') AND starts_with(p.holder, 'mem_')
-      AND m.file_id = ANY ({_RELATED_FILES})
+      AND m.id = ANY ({_RELATED_MATTERS})
 """  # noqa: S608 - only constants are inserted
 
 

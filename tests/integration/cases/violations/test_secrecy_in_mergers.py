@@ -1,10 +1,10 @@
-"""When two cases are merged, the complainants of both stay confidential (Art. 22)."""
+"""Complainants stay confidential when cases are merged, or a report moves to another case (Art. 22)."""
 
 from typing import Any
 
 from tests.support.cases.office import CaseOffice
 from tests.support.cases.reports import file_report
-from tests.support.cases.violation_case import STATEMENT, C, Case
+from tests.support.cases.violation_case import ANY_VERSION, STATEMENT, C, Case
 
 REPORTER = 0
 ACCOUNT = "tang.w@post.example"
@@ -67,3 +67,18 @@ async def test_a_result_cannot_name_the_victim_of_a_merged_cases_abusive_report(
     refused = await continuing.as_officer(5, "publication", result, 422)
 
     assert refused["names"] == [office.units[C]]
+
+
+async def test_a_reporter_stays_secret_in_the_case_that_its_report_has_left(office):
+    first, second = await served_case(office), await Case.open(office)
+    report = await file_report(office, office.unit(REPORTER))
+    joining = {**STATEMENT, "case_id": first.id}
+    await office.officer(3).post(f"{report}/joining", joining, headers=ANY_VERSION)
+    await office.unit(REPORTER).post(f"{report}/objection", STATEMENT)
+    joining = {**STATEMENT, "case_id": second.id}
+    await office.officer(2).post(f"{report}/joining", joining, headers=ANY_VERSION)
+
+    service = {"text": f"据{office.units[REPORTER]}反映。"}
+    refused = await first.as_officer(1, "service", service, 422)
+
+    assert refused["names"] == [office.units[REPORTER]]
