@@ -58,8 +58,8 @@ FIELDS: dict[str, Callable] = {
 class Row:
     """What is done in a field, and what is ``saved`` or which ``error`` is shown.
 
-    A step is typed, unless it is a ``<Key>``, a turn of the ``<Wheel>``, or ``<Choose name>`` or ``<Remove name>`` for a
-    file.
+    A step is typed, unless it is a ``<Key>``, a turn of the ``<Wheel>``, ``<IME text>`` from an input method, or
+    ``<Choose name>`` or ``<Remove name>`` for a file.
     """
 
     field: str
@@ -83,6 +83,10 @@ ROWS = [
     Row("date", ("2027/7/1",), saved="2027-07-01"),
     Row("date", ("2027/1/12",), error=BAD_DATE),
     Row("date", ("2027/1/12", "<ArrowLeft>", "01", "12"), saved="2027-01-12"),
+    Row("date", ("2027年1月12日",), error=BAD_DATE),
+    Row("date", ("2027", "<IME 年>", "1", "<IME 月>", "12"), error=BAD_DATE),
+    Row("date", ("2027年7月1日",), saved="2027-07-01"),
+    Row("date", ("2027年11月2日",), saved="2027-11-02"),
     Row("date", (), saved="None"),
     Row("date", ("2027/06/31",), error=BAD_DATE),
     Row("date", ("2027/06",), error=BAD_DATE),
@@ -152,6 +156,9 @@ async def take_step(tab, step, folder):
         await tab.keyboard.type(step)
     elif key == "Wheel":
         await turn_wheel(tab, field)
+    elif key == "IME":
+        await field.dispatch_event("keydown", {"key": "Process"})
+        await tab.keyboard.insert_text(name)
     elif key == "Choose":
         if not (folder / name).exists():
             (folder / name).write_text(name)
