@@ -1,7 +1,7 @@
 """Recognition of column headers and sector names in lists."""
 
 import re
-from collections.abc import Mapping
+from collections.abc import Collection, Iterator, Mapping
 
 from shared.kernel.names import comparison_key
 
@@ -31,7 +31,7 @@ COLUMN_ALIASES = {
 """The alternative header names that are accepted for each column, separated by spaces."""
 
 _NOTE = re.compile(r"[(（\[【].*?[)）\]】]")
-_SECTOR_SEPARATORS = re.compile("[;；]"), re.compile("[;；,，、/|\n]"), re.compile(r"\s+")
+_PUNCTUATION = re.compile("([;；,，、/|\n])")
 
 
 def column_for_header(name: str, among: Mapping[str, str] | None = None) -> str:
@@ -76,8 +76,23 @@ def parse_sectors(text: str, known: Mapping[str, str]) -> tuple[str, ...] | None
     Sectors are separated by semicolons, commas or spaces. ``known`` maps sector keys and names, normalized with
     ``comparison_key``, to sector keys.
     """
-    for separator in _SECTOR_SEPARATORS:
-        names = {comparison_key(name) for name in separator.split(text)} - {""}
+    for parts in (split_sectors(text, known), text.split()):
+        names = {comparison_key(name) for name in parts} - {""}
         if names <= known.keys():
             return tuple(sorted({known[name] for name in names}))
     return None
+
+
+def split_sectors(text: str, known: Collection[str]) -> Iterator[str]:
+    """Split a cell at its punctuation, except inside a known name such as 科研、教育和服务."""
+    pieces = _PUNCTUATION.split(text)  # with the separators, at the odd indexes
+    longest = max((len(_PUNCTUATION.split(name)) for name in known), default=1)
+
+    start = 0
+    while start < len(pieces):
+        ends = range(min(start + longest, len(pieces)), start, -2)
+        end = next(
+            (end for end in ends if comparison_key("".join(pieces[start:end])) in known), start + 1
+        )
+        yield "".join(pieces[start:end])
+        start = end + 1

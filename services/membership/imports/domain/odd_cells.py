@@ -15,7 +15,7 @@ from shared.kernel.addresses import EMAIL_REGEX, normalize_email
 from shared.kernel.names import normalize_name, normalize_pasted
 from shared.kernel.problem import FieldProblem
 from shared.lists.cells import STRAY_QUOTE, Cell, Formatted, displayed, excerpt, stored
-from shared.lists.columns import parse_sectors
+from shared.lists.columns import parse_sectors, split_sectors
 from shared.lists.dates import first_day_of, parse_cell_date
 
 MAX_EXAMINED_LENGTH = 500
@@ -119,9 +119,7 @@ def _odd_date(cell: Cell, text: str | FieldProblem, today: date) -> OddCell | No
 
 
 def _known_sectors(text: str, sectors: Mapping[str, str]) -> OddCell:
-    known = [
-        name.strip() for name in re.split("[;；,，、/|\n]", text) if parse_sectors(name, sectors)
-    ]
+    known = [name.strip() for name in split_sectors(text, sectors) if parse_sectors(name, sectors)]
     return OddCell("partly used", "; ".join(known)) if known else OddCell("not a sector")
 
 

@@ -87,6 +87,15 @@ def test_sectors_are_split_on_all_common_separators(text: str) -> None:
     assert parse_sectors(f"{text};c", known) is None
 
 
+@pytest.mark.parametrize(
+    "text",
+    ["接入服务、科研、教育和服务", "科研、教育和服务，接入服务", "科研、教育和服务;接入服务、"],
+)
+def test_a_sector_whose_name_has_a_separator_is_not_split(text: str) -> None:
+    known = {"接入服务": "a", "科研、教育和服务": "b", "科研": "c"}
+    assert parse_sectors(text, known) == ("a", "b")
+
+
 @pytest.mark.parametrize("encoding", ["gb18030", "cp1252"])
 @pytest.mark.parametrize("name", ["张磊", "北京澄岚网络科技有限公司", "欧阳明月"])
 def test_garbled_names_are_rejected(name: str, encoding: str) -> None:
