@@ -192,3 +192,28 @@ async def test_a_deletion_that_0_7_0_listed_is_repeated_on_its_restored_backup(o
 
     assert await old.rows(CONTACTS) == [(None, "", None), ("周杰", "new@unit.example", "2222")]
     assert await old.rows("SELECT text FROM extras") == [("周杰",)]
+
+
+@pytest.mark.parametrize(
+    ("valid_until", "expires_on"),
+    [
+        ("2026-03-09T00:00:00Z", "2026-03-09"),
+        ("2026-12-31T00:00:00Z", "2026-04-01"),
+        (None, "2026-04-01"),
+    ],
+)
+async def test_an_invitation_expires_no_later_than_its_mandate_ends(old, valid_until, expires_on):
+    await add_member(old)
+    await old.execute(
+        """
+        INSERT INTO claim_codes (id, member_id, digest, batch_id, issued_by, issued_at, expires_at, invitation)
+        VALUES ('inv_1', $1, '', 'inv_1', '', '2026-03-01Z', '2026-04-01Z', $2)
+        """,
+        MEMBER,
+        json.dumps({"valid_until": valid_until}),
+    )
+
+    await old.upgrade()
+
+    ((expires_at,),) = await old.rows("SELECT expires_at FROM claim_codes")
+    assert expires_at.date().isoformat() == expires_on

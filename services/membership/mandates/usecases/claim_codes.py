@@ -240,6 +240,10 @@ async def invite_representative(
     member.appoint("rep_trial", appointment, tx.now, by)
     await _check_no_succession(tx, member, appointment)
 
+    expires_at = tx.now + lifetime
+    if appointment.valid_until:
+        expires_at = min(expires_at, appointment.valid_until)
+
     invitation_id = new_id("inv")
     code_text = _new_code()
     code = ClaimCode(
@@ -250,7 +254,7 @@ async def invite_representative(
         reasons=None,
         issued_by=by,
         issued_at=tx.now,
-        expires_at=tx.now + lifetime,
+        expires_at=expires_at,
         # An invitation needs no second registrar, so it counts as approved by the inviter.
         released_by=by,
         invitation=appointment,

@@ -105,3 +105,17 @@ async def test_representative_of_several_members_can_act_for_each(office: Member
     assert len((await both.get("/v1/mandates"))["items"]) == 2
     await both.get(f"{first.path}/representatives")
     await both.get(f"{second.path}/representatives")
+
+
+async def test_an_invitation_expires_with_the_mandate_that_it_offers(
+    office: MembershipOffice,
+) -> None:
+    unit = await office.member()
+    end = f"{await office.today() + 2 * DAY}T00:00:00+08:00"
+    invitation = await invite(office, unit, valid_until=end)
+
+    await office.skip(3 * DAY)
+
+    assert (await office.chair(unit).get(f"{unit.path}/invitations"))["items"] == []
+    refused = await accept_invitation(office, invitation, expect=409)
+    assert facts(refused, "reason") == ("claim_code_not_valid", "expired")
