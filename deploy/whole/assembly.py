@@ -82,6 +82,7 @@ class SingleProcessSuite:
             takes_complaints=accepts_complaints(self._services),
             example=trial.example,
             clock=trial.clock,
+            is_trial=suite.environment == "development",
         )
 
         sign_in_routes = [*signer.app().routes, *provider.routes()] if signer and provider else []

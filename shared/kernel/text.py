@@ -1,6 +1,7 @@
 """Text utilities: bilingual strings, cleaning and normalizing user input, truncation, and splitting articles."""
 
 import re
+from datetime import date
 from typing import Final, Literal, NamedTuple
 from unicodedata import category, normalize
 
@@ -147,3 +148,8 @@ def quoted_title(title: str, language: str) -> str:
 
 POSTCODE_COLUMNS = ("邮编", "邮政编码", "postcode", "postal code")
 """The names of the custom columns in which a member list has the postcode."""
+
+
+def chinese_date(day: date) -> str:
+    """Write a day as official Chinese texts do: 2027年1月20日."""
+    return f"{day.year}年{day.month}月{day.day}日"

@@ -89,6 +89,7 @@ _APPLICATION: dict[str, JsonValue] = {
     "paper": None,
     "member_id": None,
     "missing": [],
+    "last_requested": [],
     "ground": None,
     "reasons": None,
     "review_due_on": "2026-04-09",
@@ -442,7 +443,13 @@ class ApplicationOut(View):
         Field(description="The people authorized to sign the instrument of accession."),
     ]
     member_id: str | None
-    missing: list[str]
+    missing: Annotated[
+        list[str], Field(description="What the applicant must add, while the status is `returned`.")
+    ]
+    last_requested: Annotated[
+        list[str],
+        Field(description="What the registrar asked for when the application was last returned."),
+    ]
     ground: RefusalGround | None
     reasons: str | None
     review_due_on: date

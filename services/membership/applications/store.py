@@ -283,6 +283,11 @@ async def get_document(db: Reader, application_id: str, document_id: str) -> Sto
     return await _FILES.get(db, document_id, application_id=application_id)
 
 
+async def delete_document(tx: Transaction, application_id: str, document_id: str) -> None:
+    """Delete an application's document with its content. Raises ``NotFound``."""
+    await _FILES.delete(tx, document_id, application_id=application_id)
+
+
 async def count_documents(tx: Transaction, application_id: str) -> int:
     count: int = await tx.value(
         "SELECT count(*) FROM application_documents WHERE application_id = :application_id",

@@ -143,7 +143,10 @@ class RecordedMembersOut(View):
 
 @router.get("", summary="List members' new names that await a check")
 async def list_declared_names(ctx: CurrentContext, pager: CurrentPager) -> Page[DeclaredNameOut]:
-    """Lists the names that members have entered and that no registrar has confirmed or rejected, oldest first."""
+    """Lists the names that members have entered and that no registrar has confirmed or rejected, oldest first.
+
+    A scheduled name that was replaced before its day, or whose member left before then, is not listed.
+    """
     return await pager.page(ctx.db, store.UNCHECKED, lambda row: _view(row, ctx.url))
 
 

@@ -111,7 +111,10 @@ class PeriodsWouldOverlap(Conflict):
     """A membership cannot begin before the previous one ended. The earliest date is ``earliest_on``."""
 
     zh = "重新加入的日期不得早于上次成员资格终止之日，最早为 ``earliest_on``。"
-    title = Text("成员资格期间不得重叠", "Membership periods cannot overlap")
+    title = Text(
+        "该单位曾是成员，加入日期不得早于上次退出之日",
+        "A former member cannot rejoin before the day on which it left",
+    )
 
 
 class WithdrawalDayTooEarly(Invalid):

@@ -8,6 +8,7 @@ from services.portal.client.amendments.redlines import Redline
 from services.portal.client.cases.matters import Matter
 from services.portal.client.endpoints import Endpoints
 from services.portal.client.lookups import MemberName
+from services.portal.client.membership.endings import Reversal
 from services.portal.client.membership.members import Member
 from services.portal.client.models import Listing, Model, Named, Record
 from services.portal.client.notifications.circulars import ListedCircular
@@ -75,6 +76,7 @@ class AccessCodes(Record):
 
 class Termination(Named, Record):
     id: str
+    reversal: Reversal | None
     created_at: datetime
 
 

@@ -163,6 +163,7 @@ class Site:
         clock: Returns the time on a trial's test clock.
         signs_in_by_mail: Whether the built-in provider is used, which has the page for connected systems.
         takes_complaints: False while the supervising authority's key is missing.
+        is_trial: Whether this is a trial, whose databases have no protection to turn on.
         template_folders: Further folders of templates that extend the portal's layout.
     """
 
@@ -175,6 +176,7 @@ class Site:
     clock: Callable[[], Awaitable[datetime]] | None = None
     signs_in_by_mail: bool = False
     takes_complaints: bool = True
+    is_trial: bool = False
     template_folders: Sequence[Path] = ()
 
     def __post_init__(self) -> None:

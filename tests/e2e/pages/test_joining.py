@@ -53,6 +53,8 @@ async def join(they: CoveringVisitor) -> None:
     await they.open(path)
     await they.keep_snapshot("returned")
     await they.do("Complete and resubmit", {"contact_phone": "0871-6312345", "remark": "已补充。"})
+    await they.do("Add documents", {"documents": "工资表.pdf"})
+    await they.do("Delete a document", {"document": "工资表.pdf"})
     await they.do("Add documents", {"documents": "营业执照.pdf"})
     await they.become("registrar")
     await they.open(path)

@@ -84,6 +84,10 @@ async def list_application_documents(world: World) -> Request:
     return get((await add_application_document(world)).path.partition("?")[0], Who.APPLICANT)
 
 
+async def delete_application_document(world: World) -> Request:
+    return Request("DELETE", (await download_application_document(world)).path, Who.APPLICANT)
+
+
 async def download_application_document(world: World) -> Request:
     adding = await add_application_document(world)
     made = (await world.send(adding)).json()
@@ -427,6 +431,7 @@ MEMBER_REQUESTS = (
     add_application_document,
     list_application_documents,
     download_application_document,
+    delete_application_document,
     sign_instrument,
     retract_application,
     list_members,

@@ -72,6 +72,7 @@ class ApplicationsContext(MembershipContext):
         """Build the response for an application, with the actions that the caller can take or is barred from."""
         is_registrar = self.actor.has(Role.REGISTRAR)
         awaits_review = application.status is ApplicationStatus.SUBMITTED
+        is_returned = application.status is ApplicationStatus.RETURNED
         today = civil_day(now, self.db.zone)
         clerk = application.clerk
         decided_by = application.decided_by if is_registrar else None
@@ -95,6 +96,8 @@ class ApplicationsContext(MembershipContext):
                 EntrustedMandateOut.from_row(mandate, subject=SubjectOut.of(mandate.subject))
                 for mandate in application.entrusted
             ],
+            missing=application.missing if is_returned else [],
+            last_requested=application.missing,
             decided_by=SubjectOut.of(decided_by) if decided_by else None,
             signed_text=SignedTextOut.of(application.signed_text),
             review_overdue=awaits_review and today > application.review_due_on,

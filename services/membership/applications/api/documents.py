@@ -107,3 +107,14 @@ async def download_application_document(
     return download(
         service_state(request.app).database, application_chunks, id, document.size, document.title
     )
+
+
+@router.delete("/{id}", status_code=204, summary="Delete an application's document")
+@declares(NotAllowedNow, NotFound, NotTheApplicant)
+async def delete_application_document(
+    application_id: ApplicationId, id: DocumentId, ctx: CurrentContext
+) -> None:
+    """Deletes an attached document for good. Only the applicant can do this, while the status is `submitted` or
+    `returned`.
+    """
+    await applications.delete_document(ctx.tx, application_id, ctx.actor, id)

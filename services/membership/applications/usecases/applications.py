@@ -184,6 +184,15 @@ async def add_document(
     return await store.add_document(tx, application_id, title, upload)
 
 
+async def delete_document(
+    tx: Transaction, application_id: str, applicant: Actor, document_id: str
+) -> None:
+    """Delete a document of an application that has not been decided."""
+    application = await locked_application(tx, application_id, applicant, ANY_VERSION)
+    application.check_may_delete_document(subject_of(applicant))
+    await store.delete_document(tx, application_id, document_id)
+
+
 async def approve_application(
     tx: Transaction,
     application_id: str,

@@ -8,7 +8,7 @@ from typing import Literal
 from services.membership.bulletins.domain.editions import ONE_DAY, Movement, MovementKind
 from services.membership.register.domain.member import Member
 from services.membership.register.domain.particulars import Particulars, particulars_row_on
-from shared.kernel.text import Text
+from shared.kernel.text import Text, chinese_date
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,7 +106,8 @@ def erratum_text(
 
 def _correction(member: Member, wrong: Misstatement) -> Text:
     day = wrong.movement.on
-    names = _names_on(member, wrong.joined_on or day)
+    joined_on = wrong.joined_on or day
+    names = _names_on(member, joined_on)
     zh = names.legal_name_zh
     en = names.legal_name_en
 
@@ -118,16 +119,16 @@ def _correction(member: Member, wrong: Misstatement) -> Text:
         )
     if wrong.kind == "start":
         return Text(
-            f"{zh}的加入日期应为{wrong.joined_on}，原载为{day}。",
-            f"{en} joined on {wrong.joined_on}, not on {day}.",
+            f"{zh}的加入日期应为{chinese_date(joined_on)}，原载为{chinese_date(day)}。",
+            f"{en} joined on {joined_on}, not on {day}.",
         )
     if member.is_member and member.latest_period.opened_on <= day:
         return Text(
-            f"原公告载明{zh}的成员资格于{day}终止，现予更正：其成员资格从未终止。",
+            f"原公告载明{zh}的成员资格于{chinese_date(day)}终止，现予更正：其成员资格从未终止。",
             f"{en} did not leave on {day}. It has been a member all along.",
         )
     return Text(
-        f"原公告载明{zh}的成员资格于{day}终止，现予更正：其成员资格未于该日终止。",
+        f"原公告载明{zh}的成员资格于{chinese_date(day)}终止，现予更正：其成员资格未于该日终止。",
         f"{en} did not leave on {day}.",
     )
 
@@ -135,6 +136,6 @@ def _correction(member: Member, wrong: Misstatement) -> Text:
 def _confirmation(member: Member, movement: Movement) -> Text:
     names = _names_on(member, movement.on)
     return Text(
-        f"{names.legal_name_zh}的加入日期确为{movement.on}，以原公告为准。",
+        f"{names.legal_name_zh}的加入日期确为{chinese_date(movement.on)}，以原公告为准。",
         f"{names.legal_name_en} did join on {movement.on}, as first published.",
     )

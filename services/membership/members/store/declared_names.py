@@ -13,6 +13,7 @@ from services.membership.members.domain.declared_names import (
 from services.membership.members.tables import declared_names
 from services.membership.register.domain.member import Member
 from services.membership.register.domain.particulars import ParticularsRow
+from services.membership.register.store.register import HAS_EFFECT
 from services.membership.register.store.rows import row_or_404
 from services.membership.register.tables import particulars
 from shared.db.pagination import paginated
@@ -28,10 +29,20 @@ _OF_MEMBERS = (
 )
 _BY_ID = select(declared_names).where(declared_names.c.id == bindparam("id"))
 
+_TAKES_EFFECT = exists().where(
+    particulars.c.member_id == declared_names.c.member_id,
+    or_(
+        particulars.c.legal_name_zh == declared_names.c.legal_name_zh,
+        particulars.c.legal_name_en == declared_names.c.legal_name_en,
+    ),
+    HAS_EFFECT,
+)
+
 UNCHECKED = paginated(
-    select(declared_names).where(declared_names.c.status == NameStatus.UNCHECKED),
+    select(declared_names).where(declared_names.c.status == NameStatus.UNCHECKED, _TAKES_EFFECT),
     declared_names.c.id,
 )
+"""The names to check. A scheduled name that never takes effect is on no document, and needs no check."""
 
 
 def has_rejected_name(details: FromClause = particulars) -> ColumnElement[bool]:

@@ -35,7 +35,8 @@ _ERASE_APPLICANTS = f"""
     SET particulars = CAST(CAST(a.particulars AS jsonb) || '{{"legal_representative": ""}}' AS json),
         applicant = split_part(a.applicant, ' ', 1) || ' ',
         legal_representative_subject = split_part(a.legal_representative_subject, ' ', 1) || ' ',
-        remark = NULL, clerk = NULL, paper = CAST(CAST(a.paper AS jsonb) - 'returned_because' - 'document_id' AS json),
+        remark = NULL, missing = '[]', clerk = NULL,
+        paper = CAST(CAST(a.paper AS jsonb) - 'returned_because' - 'document_id' AS json),
         version = a.version + 1, updated_at = :now
     FROM applications AS old WHERE a.id = ANY (:ids) AND old.id = a.id AND {is_not_erased("old.applicant")}
     RETURNING ARRAY[old.particulars ->> 'legal_representative', old.clerk ->> 'name',

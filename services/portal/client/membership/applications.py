@@ -91,6 +91,7 @@ class Application(Record):
     entrusted: list[Signatory]
     member_id: str | None
     missing: list[str]
+    last_requested: list[str]
     ground: str | None
     reasons: str | None
     review_due_on: date
@@ -115,6 +116,11 @@ class Application(Record):
     @property
     def is_paper_sent(self) -> bool:
         return bool(self.paper and self.paper.sent_at)
+
+    @property
+    def can_delete_documents(self) -> bool:
+        """Whether the visitor is the applicant, and the application has not been decided."""
+        return "retraction" in self.allowed_actions and self.status != "approved"
 
     def can_be_repeated_by(self, account: str) -> bool:
         """Check whether ``account`` is offered a new application with these details."""
@@ -203,6 +209,9 @@ class ApplicationsApi(Endpoints):
         return await self._send(
             "POST", Document, "applications", id, "documents", body=content, title=title
         )
+
+    async def delete_document(self, id: str, document_id: str) -> None:
+        await self._request("DELETE", "applications", id, "documents", document_id)
 
     async def name_successor(self, id: str, name: str, account: str) -> None:
         body = {"legal_representative": name, "subject": {"sub": account} if account else None}

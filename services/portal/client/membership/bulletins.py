@@ -20,6 +20,11 @@ class BulletinSummary(Model):
     published_at: datetime
     name_corrections_count: int = 0
 
+    @property
+    def reference(self) -> str:
+        """The number of the notice that announces the bulletin."""
+        return f"B-{self.number:06}"
+
 
 class Movement(Named):
     """A membership change in a bulletin.
@@ -64,8 +69,10 @@ class Bulletin(IssuedBulletin):
 
 
 class BulletinsApi(Endpoints):
-    async def listing(self, cursor: str | None = None) -> Listing[BulletinSummary]:
-        return await self._get(Listing[BulletinSummary], "bulletins", cursor=cursor)
+    async def listing(
+        self, cursor: str | None = None, limit: int | None = None
+    ) -> Listing[BulletinSummary]:
+        return await self._get(Listing[BulletinSummary], "bulletins", cursor=cursor, limit=limit)
 
     async def get(self, number: int) -> Bulletin:
         return await self._get(Bulletin, "bulletins", number)

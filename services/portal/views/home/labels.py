@@ -46,6 +46,7 @@ TASKS = {
 _DEADLINES = {
     "ballot.held": _lp("deadline", "Decision on a held ballot"),
     "ballot.lost_votes": _lp("deadline", "Check of the votes after a loss of data"),
+    "bulletin.period": _lp("deadline", "Next bulletin of membership changes"),
     "cancellation": _lp("termination", "Expulsion"),
     "circular.issue": _lp("deadline", "Scheduled circular"),
     "paper_instrument": _lp("deadline", "Recording of the signed instrument"),

@@ -1,5 +1,5 @@
-"""One search over pages, Help, members, circulars, messages, requests, applications, documents with a number, the convention
-and its interpretations.
+"""One search over pages, Help, members, circulars, messages, requests, applications, bulletins, documents with a number,
+the convention and its interpretations.
 """
 
 import asyncio
@@ -10,6 +10,7 @@ from fastapi import APIRouter, Response
 
 from services.portal.client.amendments.interpretations import Interpretation
 from services.portal.client.lookups import Convention
+from services.portal.client.membership.bulletins import BulletinSummary
 from services.portal.client.models import Items
 from services.portal.views.cases.results import standing_labels
 from services.portal.views.office.officers import ROLE_NAMES
@@ -25,6 +26,8 @@ T = TypeVar("T")
 router = APIRouter()
 
 MAX_HITS = 8
+MAX_BULLETINS = 200
+"""This many of the newest bulletins are searched."""
 
 
 @router.get("/search")
@@ -60,7 +63,8 @@ async def search(page: CurrentPage, q: str = "") -> Response:
         may_be_document_number = any(map(str.isdigit, q))
         return await hits(roles, read) if may_be_document_number else []
 
-    cases, results, proposals = await asyncio.gather(
+    bulletins, cases, results, proposals = await asyncio.gather(
+        hits_by_number(everybody, lambda: api.bulletins.listing(limit=MAX_BULLETINS)),
         hits_by_number(
             {"member", "case_officer"}, lambda: api.violation_cases.with_document(q, MAX_HITS)
         ),
@@ -86,6 +90,7 @@ async def search(page: CurrentPage, q: str = "") -> Response:
         circulars=circulars,
         petitions=petitions,
         messages=messages,
+        bulletins=bulletins_with(words, bulletins)[:MAX_HITS],
         cases=cases,
         published=results,
         standings=standing_labels(page, results),
@@ -130,6 +135,16 @@ def provisions_with(words: list[str], convention: Convention) -> list[Citation]:
         if citation.id == f"art_{number}" or _matches(words, " ".join(filter(None, texts))):
             citations.append(citation)
     return citations
+
+
+def bulletins_with(words: list[str], issued: Sequence[BulletinSummary]) -> list[BulletinSummary]:
+    """Find the bulletins whose title, or the number of whose e-mail, has all the words."""
+    found = []
+    for bulletin in issued:
+        title = _("Membership changes No. %(number)s", number=bulletin.number)
+        if _matches(words, f"{title} {bulletin.reference}"):
+            found.append(bulletin)
+    return found
 
 
 def interpretations_with(

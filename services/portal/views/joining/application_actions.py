@@ -10,6 +10,7 @@ from services.portal.api import Refused
 from services.portal.client.membership.applications import Application, Document
 from services.portal.views.joining.application_forms import (
     ACTIONS,
+    DELETE_DOCUMENT,
     DOCUMENTS,
     GROUNDS,
     NEW,
@@ -17,6 +18,7 @@ from services.portal.views.joining.application_forms import (
     ApplicationApprovalForm,
     ApplicationClosingForm,
     ApplicationForm,
+    DocumentChoiceForm,
     DocumentsForm,
     ReasonsForm,
     RefusalForm,
@@ -96,6 +98,21 @@ async def add_documents(page: PublicPage, id: str) -> Response:
             return page.redirect(f"applications/{id}", DOCUMENTS.done)
 
     return await page.render_form(form, DOCUMENTS, _back_to(application))
+
+
+@router.api_route("/{id}/document-deletion", methods=FORM)
+async def delete_document(page: PublicPage, id: str) -> Response:
+    application = await page.api.applications.get(id)
+    documents = await page.api.applications.documents(id)
+    form = await page.form(DocumentChoiceForm, application, "retraction")
+    form.document.choices = {document.id: document.title for document in documents.items}
+
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.applications.delete_document(id, form.document.value)
+            return page.redirect(f"applications/{id}", DELETE_DOCUMENT.done)
+
+    return await page.render_form(form, DELETE_DOCUMENT, _back_to(application))
 
 
 @router.api_route("/{id}/succession", methods=FORM)

@@ -41,6 +41,12 @@ DOCUMENTS = ActionTexts(
     _l("The documents have been added."),
     button=_l("Upload"),
 )
+DELETE_DOCUMENT = ActionTexts(
+    _l("Delete a document"),
+    _l("The document is deleted for good. A registrar may already have opened it."),
+    _l("The document has been deleted."),
+    button=_l("Delete"),
+)
 ACTIONS = {
     "approval": ActionTexts(
         _l("Approve the application"),
@@ -301,6 +307,10 @@ def initial_values(application: Application, visitor: str) -> dict[str, Any]:
         "remark": application.remark,
         "accepts_rules": application.accepts_rules,
     }
+
+
+class DocumentChoiceForm(Form):
+    document = RadioField(_l("Which document was added by mistake?"))
 
 
 class DocumentsForm(Form):

@@ -7,7 +7,13 @@ from fastapi import APIRouter, Response
 from services.portal.client.lookups import Rulebook, Term
 from services.portal.client.membership.applications import Application
 from services.portal.views.documents.applications import CAN_BE_SIGNED
-from services.portal.views.joining.application_forms import ACTIONS, DOCUMENTS, GROUNDS, NEW
+from services.portal.views.joining.application_forms import (
+    ACTIONS,
+    DELETE_DOCUMENT,
+    DOCUMENTS,
+    GROUNDS,
+    NEW,
+)
 from services.portal.web.i18n import _, ngettext, pgettext
 from services.portal.web.page import PublicPage
 from services.portal.web.progress import Stage, progress_line
@@ -61,6 +67,7 @@ async def application_page(page: PublicPage, id: str) -> Response:
         decided_by=next(iter(officers.values()), ""),
         actions=ACTIONS,
         add_documents=DOCUMENTS,
+        delete_document=DELETE_DOCUMENT,
         grounds=GROUNDS,
         can_be_signed=CAN_BE_SIGNED,
     )

@@ -10,6 +10,7 @@ from services.portal.views.members.member_context import (
     ENDING_KINDS,
     OUTCOMES,
     author_names,
+    lacks_second_registrar,
     needs_approval,
 )
 from services.portal.web.fields import TextAreaField, TextField
@@ -204,5 +205,6 @@ async def _render_form(page: Page, form: Form, action: str, ending: Ending) -> R
         "endings/form.html",
         is_reversal=action == "reversal" or _actions_of(ending)[action] is APPROVE_REVERSAL,
         needs_approval=action == "reversal" and await needs_approval(page),
+        is_alone=action == "reversal" and await lacks_second_registrar(page),
         **await _context_of(page, ending),
     )

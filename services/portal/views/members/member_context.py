@@ -85,4 +85,7 @@ async def render_member_form(
 ) -> Response:
     """Render a form that leads back to the member's page."""
     back = Back(f"members/{member.id}", member.name)
-    return await page.render_form(form, action, back, template, member=member, **context)
+    is_alone = bool(context.get("needs_approval")) and await lacks_second_registrar(page)
+    return await page.render_form(
+        form, action, back, template, member=member, is_alone=is_alone, **context
+    )

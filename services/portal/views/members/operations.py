@@ -39,6 +39,7 @@ OPERATIONS = {
     "resubmit_application": _l("Resubmitted an application"),
     "retract_application": _l("Withdrew an application"),
     "add_application_document": _l("Added a file to an application"),
+    "delete_application_document": _l("Deleted a file from an application"),
     "name_successor": _l("Named a new legal representative in an application"),
     "file_mandate": _l("Authorized somebody to sign an application"),
     "sign_instrument": _l("Signed to join"),

@@ -63,7 +63,7 @@ async def read_gauges(page: Page) -> dict[Service, dict[str, int] | None]:
     states = await asyncio.gather(
         *(page.optional(page.api.operations.gauges(service)) for service in SERVICES)
     )
-    if page.site.people:  # a trial's embedded database has no protection to turn on
+    if page.site.is_trial:
         for state in filter(None, states):
             state.gauges.pop("history_unprotected", None)
     return {

@@ -60,15 +60,18 @@ async def read_register_approvals(page: Page, limit: int) -> list[RegisterApprov
         )
 
     for ending in terminations or ():
-        title = _("Termination: %(name)s", name=localized(ending.name))
-        approvals += _if_waiting(
-            ending, "confirmation", f"endings/{ending.id}", title, ending.created_at
-        )
+        if ending.reversal:
+            title = _("Restore the membership: %(name)s", name=localized(ending.name))
+            entered_at = None  # the time of the request is not recorded
+        else:
+            title = _("Termination: %(name)s", name=localized(ending.name))
+            entered_at = ending.created_at
+        approvals += _if_waiting(ending, "confirmation", f"endings/{ending.id}", title, entered_at)
     return approvals
 
 
 def _if_waiting(
-    record: Record, action: str, path: str, title: str, entered_at: datetime
+    record: Record, action: str, path: str, title: str, entered_at: datetime | None
 ) -> Iterator[RegisterApproval]:
     if _is_waiting(record, action):
         yield RegisterApproval(

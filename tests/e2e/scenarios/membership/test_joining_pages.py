@@ -171,6 +171,47 @@ async def test_an_authorized_signatory_signs_but_does_not_act_for_the_member(
     assert "version 1 of the convention" in text_of(await agent.follow(sent))
 
 
+async def test_the_registrar_still_reads_what_was_missing_after_the_resubmission(
+    suite: Suite, registrar: PortalClient
+) -> None:
+    chief = PortalClient(suite, "forgetful-chief")
+    page = page_after(await chief.submit(NEW, application(31)))
+    await registrar.complete(f"{page}/returning", {"missing": "营业执照副本"})
+
+    await chief.complete(f"{page}/resubmission")
+
+    assert "Requested when the application was returned 营业执照副本" in await registrar.text(page)
+
+
+async def test_an_applicant_deletes_a_document_on_the_applications_page(suite: Suite) -> None:
+    chief = PortalClient(suite, "hasty-chief")
+    fields = application(32, documents=("工资表.pdf", b"%PDF-1.7"))
+    page = page_after(await chief.submit(NEW, fields))
+    (document,) = (await chief.api.get(f"/v1{page}/documents"))["items"]
+    assert f"{page}/document-deletion" in await chief.html(page)
+
+    text = await chief.complete(f"{page}/document-deletion", {"document": document["id"]})
+
+    assert "No documents have been added." in text
+
+
+async def test_a_browser_may_fill_in_a_members_own_address_but_not_an_officers(
+    suite: Suite, registrar: PortalClient
+) -> None:
+    async with association(suite, 1) as scenario:
+        (unit,) = scenario.units
+    path = f"/members/{unit}/change"
+
+    officers, members = (
+        await registrar.html(path),
+        await PortalClient.of_unit(suite, unit).html(path),
+    )
+
+    for name in ("contact_person", "contact_phone", "postal_address"):
+        assert f'autocomplete="none" id="{name}"' in officers
+    assert "autocomplete" not in members
+
+
 async def former_member(suite: Suite) -> dict[str, Any]:
     async with association(suite, 1) as scenario:
         return await scenario.unit(0).post(f"/v1/members/{scenario.units[0]}/withdrawal", {})

@@ -191,7 +191,8 @@ async def test_a_pending_reversal_is_a_task_for_the_second_registrar(
     text = await first.complete(f"{ending}/reversal", EVIDENCE)
 
     assert "A second registrar decides whether to restore the membership" in text
-    assert ending in await second.html("/")
+    task = (await second.html("/")).partition(ending)[2].partition("</a>")[0]
+    assert "Restore the membership: " in task
 
 
 async def test_a_registrar_who_represented_the_unit_cannot_confirm_the_reversal(

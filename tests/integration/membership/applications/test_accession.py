@@ -205,6 +205,36 @@ async def test_an_applicant_cannot_download_a_document_of_another_application(
     )
 
 
+async def test_an_applicant_deletes_a_document_until_the_decision(office: MembershipOffice) -> None:
+    unit = office.unit()
+    liaison, application = office.liaison(unit), await office.apply(unit)
+    documents = f"{path_of(application)}/documents"
+    wrong, licence = [
+        await liaison.post(f"{documents}?title={title}", content=b"%PDF-1.7", expect=201)
+        for title in ("payroll.pdf", "licence.pdf")
+    ]
+
+    await liaison.request("DELETE", f"{documents}/{wrong['id']}", expect=204)
+    await office.handle(application, "approval")
+    await liaison.request("DELETE", f"{documents}/{licence['id']}", expect=409)
+
+    assert (await office.registrar.get(documents))["items"] == [licence]
+
+
+async def test_an_applicant_cannot_delete_a_document_of_another_application(
+    office: MembershipOffice,
+) -> None:
+    owner, other = office.unit(), office.unit()
+    owners_path, others_path = [path_of(await office.apply(unit)) for unit in (owner, other)]
+    document = await office.liaison(owner).post(
+        f"{owners_path}/documents?title=licence.pdf", content=b"%PDF-1.7", expect=201
+    )
+
+    await office.liaison(other).request(
+        "DELETE", f"{others_path}/documents/{document['id']}", expect=404
+    )
+
+
 async def test_resubmitted_application_has_the_mandate_and_remark_that_the_applicant_added(
     office: MembershipOffice,
 ) -> None:
@@ -275,6 +305,7 @@ async def test_returned_application_lists_what_is_missing_and_can_be_resubmitted
     del completed["identifier"]
     resubmitted = await office.liaison(unit).post(f"{path_of(application)}/resubmission", completed)
     assert (resubmitted["status"], resubmitted["missing"]) == ("submitted", [])
+    assert resubmitted["last_requested"] == ["承诺书"]
     assert resubmitted["accepts_rules"] is True
     await office.member_from(unit, resubmitted)
 

@@ -31,7 +31,7 @@ async def published_expulsion(office):
     day = await office.today()
     await advance_to_next_month(office)
 
-    text = f"原公告载明{unit.name}的成员资格于{day}终止，现予更正：其成员资格从未终止。"
+    text = f"原公告载明{unit.name}的成员资格于{day.year}年{day.month}月{day.day}日终止，现予更正：其成员资格从未终止。"
     return unit, decided, (1, text)
 
 

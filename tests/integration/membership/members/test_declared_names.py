@@ -123,12 +123,14 @@ async def test_a_former_member_loses_a_rejected_name_and_its_lapsed_name_stays_u
     tomorrow = await office.today() + DAY
     await rename(office.chair(unit), unit, legal_name_zh=AUTHORITY)
     await rename(office.chair(unit), unit, legal_name_zh=OTHER, valid_from=str(tomorrow))
+    in_effect, lapsed = await unchecked(office)
     await office.withdraw(unit)
     await office.advance(2 * DAY)
     contacts = await office.published_events(ContactsAnnounced)
+    assert await unchecked(office) == [in_effect]
 
-    for _ in (AUTHORITY, OTHER):
-        await reject_oldest(office)
+    for declared in (in_effect, lapsed):
+        await office.registrar.post(f"{path_of(declared)}/rejection")
         assert await name_of(office, unit) == unit.name
         assert await recorded_names(office, unit) == [(unit.name, "confirmed")]
 

@@ -99,3 +99,15 @@ async def test_the_member_is_told_once_which_name_was_rejected(office, names):
 
     notices = await office.published_events(MemberRecordChanged)
     assert [notice.data.get("rejected_name") for notice in notices] == [REJECTED]
+
+
+@pytest.mark.parametrize(("days_ahead", "to_check"), [(0, [REJECTED, OTHER]), (5, [OTHER])])
+async def test_a_replaced_name_needs_a_check_only_if_it_was_in_effect(office, days_ahead, to_check):
+    unit = await office.member()
+    day = (await office.today() + days_ahead * DAY).isoformat()
+    await rename(office, unit, REJECTED, valid_from=day)
+
+    await rename(office, unit, OTHER, valid_from=day)
+
+    listed = await office.registrar.list_all("/v1/declared-names")
+    assert [declared["legal_name_zh"] for declared in listed] == to_check

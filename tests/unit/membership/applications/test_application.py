@@ -134,7 +134,7 @@ def test_an_application_can_be_returned_completed_and_approved() -> None:
         legal_representative_subject=DEPUTY,
         accepts_rules=True,
     )
-    assert (applied.status, applied.missing) == (ApplicationStatus.SUBMITTED, ())
+    assert (applied.status, applied.missing) == (ApplicationStatus.SUBMITTED, ("营业执照",))
     assert applied.legal_representative_subject == DEPUTY
     applied.approve(REGISTRAR, NOW, TODAY)
     assert (applied.decided_by, applied.decided_at) == (REGISTRAR, NOW)

@@ -102,6 +102,7 @@ def test_a_day_of_joining_that_is_right_again_is_confirmed(expelled):
     text = erratum_text(expelled, [corrected], [])
 
     assert text.en == f"{NAME} did join on 2026-03-01, as first published."
+    assert "确为2026年3月1日" in text.zh
 
 
 def test_the_erratum_to_a_rejected_name_says_that_it_was_never_the_members(expelled):
