@@ -222,7 +222,8 @@ def enclosures(links: Sequence[DocumentLink]) -> list[Paragraph]:
     """List the attachments, numbered if there are several. A link without ``href`` is only named."""
     lines = []
     for number, file in enumerate(links, start=1):
-        link = replace(file, words=_EXTENSION.sub("", file.words))
+        title = _EXTENSION.sub("", file.words)
+        link = replace(file, words=title.removeprefix(f"附件{number}：") or title)
         line = f"{number}. {link.words}" if len(links) > 1 else link.words
         if len(links) == 1 or (number == 1 and _in_chinese()):
             line = _("Attachment: %(title)s", title=line)

@@ -236,6 +236,12 @@ def test_attachments_are_listed_without_their_file_extension():
     assert [one.text.strip() for one in listed] == ["附件：1. 交通指南", "2. 章程 V1.2"]
 
 
+def test_an_attachment_whose_name_has_its_number_is_numbered_once():
+    with using_language("zh"):
+        listed = enclosures([DocumentLink("附件1：议程.pdf", ""), DocumentLink("附件3：地图", "")])
+    assert [line.text.strip() for line in listed] == ["附件：1. 议程", "2. 附件3：地图"]
+
+
 def test_a_word_file_is_in_the_current_mode_and_has_its_imprint_at_the_foot():
     content = word_file([plain_paper(imprint=("秘书处", "印发"))], "zh")
     settings = ZipFile(BytesIO(content)).read("word/settings.xml").decode()

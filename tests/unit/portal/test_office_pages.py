@@ -1,5 +1,6 @@
 """What the office's pages make of the API's answers."""
 
+from types import SimpleNamespace
 from typing import Any
 
 import httpx
@@ -104,3 +105,24 @@ async def test_a_form_that_needs_approval_says_if_nobody_could_give_it(documents
     )
 
     assert ("There is no second registrar" in text) is (registrars == 1)
+
+
+def test_a_blank_answer_keeps_its_place_in_the_list_of_people():
+    questions = [
+        {"text": text, "kind": "text", "repeated": True, "options": []}
+        for text in ("姓名", "职务", "手机")
+    ]
+    reply = {"answers": [{}, {"姓名": "李四", "手机": "13800000002"}]}
+    macros = environment("en", ZONE).get_template("notices/follow_up.html").module
+    member = SimpleNamespace(
+        name="甲",
+        has_left=False,
+        reply=reply | {"by_office": False},
+        is_outstanding=False,
+        must_answer_again=False,
+    )
+
+    with using_language("en"):
+        table = macros.replies_table([member], questions, False, None)
+
+    assert Markup(table).striptags().endswith("甲 李四 · – · 13800000002")
