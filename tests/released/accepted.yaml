@@ -114,6 +114,15 @@
   - POST /v1/* can answer 422 beyond_own_last_day
 
 - check: errors
+  changelog: "answer `period_reversed`"
+  differences:
+  - GET /v1/amendments-figures can answer 422 period_reversed
+  - GET /v1/cases-figures can answer 422 period_reversed
+  - GET /v1/membership-figures can answer 422 period_reversed
+  - GET /v1/notifications-figures can answer 422 period_reversed
+  - GET /v1/register/report can answer 422 period_reversed
+
+- check: errors
   changelog: "with `handover_needs_invitation`"
   differences:
   - POST /v1/members/{member_id}/representatives can answer 422 handover_needs_invitation

@@ -171,7 +171,10 @@ async def list_movements(
     ] = 0,
     latest_first: Annotated[bool, Query()] = False,
     by_day: Annotated[
-        bool, Query(description="Return only units that joined or left, sorted by `effective_on`.")
+        bool,
+        Query(
+            description="Return only units that joined or left, sorted by `effective_on`. A termination that was undone is neither."
+        ),
     ] = False,
 ) -> Page[MovementOut]:
     """Lists new members, terminations and changes of public member details.
@@ -316,7 +319,7 @@ async def read_bulletin(
 @declares(EditionUnknown, NotFound)
 async def publish_erratum(number: Number, body: PublishErratum, ctx: CurrentContext) -> BulletinOut:
     """Publishes an erratum as a new numbered edition. The corrected edition is unchanged and lists the erratum in
-    `errata`.
+    `errata`. If that edition is an erratum, its original lists the new one too, and is its `erratum_of`.
     """
     erratum_number = await usecases.publish_erratum(
         ctx.tx, number, body.correction_zh, body.correction_en

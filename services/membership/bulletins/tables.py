@@ -16,6 +16,7 @@ bulletins = Table(
     Column("to_day", Date, nullable=False),
     Column("published_at", Instant, nullable=False),
     Column("content", ValueJson(Edition), nullable=False),
+    Column("published_to", Integer),  # the original or the earlier erratum that an erratum corrects
 )
 Index(
     "uq_bulletins_period",

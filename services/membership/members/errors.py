@@ -38,3 +38,10 @@ class NotListedAsLeft(Conflict):
 
     zh = "没有名单显示该单位已退出，或此后已登记其成员资格终止。"
     title = Text("没有待核实的退出", "There is no departure to check")
+
+
+class NoScheduledChange(Conflict):
+    """No change of the member's details is scheduled for that day. It may have taken effect or been cancelled."""
+
+    zh = "该日没有预定的信息变更，可能已经生效或已被取消。"
+    title = Text("没有可以取消的变更", "No change is scheduled for that day")

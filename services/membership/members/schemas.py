@@ -321,6 +321,16 @@ class SuccessionOut(View):
     ]
 
 
+class ScheduledChangeOut(View):
+    """A change of a member's details that takes effect on a later day."""
+
+    effective_on: date
+    values: Annotated[
+        dict[str, str | list[str] | bool | None],
+        Field(description="The new values, by their names in `PATCH /v1/members/{member_id}`."),
+    ]
+
+
 class MemberDetailsOut(MembershipRecordOut):
     """The non-public details of a member. Shown only to the member itself and to registrars."""
 
@@ -348,6 +358,10 @@ class MemberDetailsOut(MembershipRecordOut):
             description="When an imported list marked this current member as having left. Null once a termination is recorded, or after `departure-dismissal`. Shown only to registrars."
         ),
     ] = None
+    scheduled_changes: Annotated[
+        list[ScheduledChangeOut],
+        Field(description="The changes of details for later days, earliest first."),
+    ] = Field(default_factory=list)
 
 
 class MemberOut(View):

@@ -4,7 +4,7 @@ from datetime import date
 from typing import Literal
 
 from services.portal.client.endpoints import Endpoints
-from services.portal.client.models import Listing, Model, Service, Subject
+from services.portal.client.models import Listing, Model, Named, Service, Subject
 from shared.http.lists.paging import MAX_PAGE_SIZE
 
 
@@ -32,14 +32,13 @@ class Overdue(Model):
     suspended_cases: int
 
 
-class ReportedChange(Model):
+class ReportedChange(Named):
     """A member that joined, left or was renamed. Only registrars get ``ending``."""
 
     kind: str
     on: date
+    member_id: str
     identifier: str
-    legal_name_zh: str
-    legal_name_en: str
     former_name_zh: str | None
     former_name_en: str | None
     ending: str | None
@@ -53,7 +52,7 @@ class FiguresApi(Endpoints):
         return await self._get(Overdue, f"{service}-figures", "overdue")
 
     async def member_changes(
-        self, from_day: date, to_day: date, cursor: str | None = None
+        self, from_day: date, to_day: date, cursor: str | None = None, *, kind: str = ""
     ) -> Listing[ReportedChange]:
         return await self._get(
             Listing[ReportedChange],
@@ -61,6 +60,7 @@ class FiguresApi(Endpoints):
             "report",
             from_day=from_day,
             to_day=to_day,
+            kind=kind,
             cursor=cursor,
             limit=MAX_PAGE_SIZE,
         )

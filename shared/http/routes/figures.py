@@ -9,12 +9,14 @@ from typing import Annotated, Literal
 from fastapi import APIRouter, Depends, Header, Query, Response
 
 from shared.http.access.rules import role
+from shared.http.declarations import declares
 from shared.http.dependencies import CurrentReader
 from shared.http.responses.spreadsheet import CSV, CSV_RESPONSE, as_csv
 from shared.http.responses.views import View, response_example
 from shared.http.route import ServiceRoute
 from shared.http.strict import Day
 from shared.kernel.actor import Role
+from shared.kernel.errors import PeriodReversed
 from shared.kernel.headers import prefers
 from shared.kernel.time_limits import end_of, start_of
 from shared.stores.figures import Figures, select_figures
@@ -63,6 +65,7 @@ def figures_router(service: str, figures: Figures, *readers: Role) -> APIRouter:
         response_model=FiguresOut,
         responses=CSV_RESPONSE,
     )
+    @declares(PeriodReversed)
     async def read_figures(
         db: CurrentReader,
         response: Response,
@@ -82,6 +85,8 @@ def figures_router(service: str, figures: Figures, *readers: Role) -> APIRouter:
         """
         last_day = to_day or await db.read_today()
         first_day = from_day or last_day - A_YEAR
+        if first_day > last_day:
+            raise PeriodReversed
 
         row = await db.one(
             COUNTS,

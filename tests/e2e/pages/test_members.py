@@ -25,6 +25,8 @@ async def test_members_and_registrars_keep_the_register(browser, suite, office, 
     a, b, c, d, *_ = (f"/members/{member['id']}" for member in listed)
     async with covering(browser, suite, members.ROUTERS, screenshots, EXEMPT) as they:
         await keep_own_details(they, a)
+        await schedule_and_cancel(they, a, "member-a")
+        await schedule_and_cancel(they, a, "registrar")
         await share_the_work(they, office, a)
         await hand_over(they, b)
         await keep_the_register(they, a, listed[1]["identifier"])
@@ -50,6 +52,23 @@ async def correct_a_name(they: CoveringVisitor, member: str) -> None:
     )
     await they.sees("Name corrected")
     await they.keep_snapshot("name corrected")
+
+
+async def schedule_and_cancel(they: CoveringVisitor, member: str, who: str) -> None:
+    await they.become(who)
+    await they.open(member)
+    day = await they.today() + timedelta(days=15)
+    await they.do("Edit details", {"contact_email": "future@unit.example", "valid_from": str(day)})
+    await they.sees("future@unit.example")
+    await they.keep_snapshot("scheduled")
+
+    await they.open(f"{member}/change")
+    await they.sees("The other scheduled changes stay")
+    await they.keep_snapshot("scheduled")
+
+    await they.do("Cancel the change")
+    await they.sees("Registered details")
+    assert "future@unit.example" not in they.page.text()
 
 
 async def dismiss_a_departure(they: CoveringVisitor, member: str, identifier: str) -> None:

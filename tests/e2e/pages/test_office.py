@@ -489,6 +489,8 @@ async def test_the_secretary_exports_the_statistics_and_the_public_must_ask_for_
         link = they.page.links("Export as CSV")[0].get("href")
         file = (await they.page.http.get(they.url + link)).content
         assert dict(csv.reader(io.StringIO(file.decode("utf-8-sig"))))["Members"] == "6"
+        await they.open("/figures/members?kind=joined&from_day=2000-01-01")
+        assert len(they.page.document.xpath("//main//tbody/tr")) == 6
 
         await they.become("public")
         await they.open("/figures")

@@ -129,6 +129,17 @@ async def change_particulars(world: World) -> Request:
     )
 
 
+async def cancel_scheduled_change(world: World) -> Request:
+    unit = await world.create_member_with_representatives()
+    path, body = f"/v1/members/{unit}", {"group": "示例集团", "valid_from": "2199-12-31"}
+    caller = world.as_(Who.FULL, unit)
+    await caller.request("PATCH", path, body, headers={"If-Match": "*"}, expect=200)
+    headers = if_match(await caller.get(path))
+    return Request(
+        "DELETE", f"{path}/scheduled-changes/2199-12-31", Who.FULL, headers=headers, own=unit
+    )
+
+
 async def read_postal_address(world: World) -> Request:
     return get(f"/v1/members/{world.own}/postal-address", Who.CASE_OFFICER)
 
@@ -439,6 +450,7 @@ MEMBER_REQUESTS = (
     read_member_history,
     read_original_change,
     change_particulars,
+    cancel_scheduled_change,
     read_postal_address,
     replace_extras,
     withdraw,

@@ -25,6 +25,7 @@ from services.membership.applications.usecases.notifications import (
 )
 from services.membership.applications.usecases.rejoining import require_approval_to_rejoin
 from services.membership.members.domain.namesakes import check_no_namesake
+from services.membership.members.store.extras import save_extras
 from services.membership.members.usecases import namesakes_of
 from services.membership.register.domain.member import Member
 from services.membership.register.domain.particulars import Particulars
@@ -322,6 +323,9 @@ async def admit(
     member = await members.lock_member_by_identifier(tx, application.identifier)
     if member is None:
         member = Member(accession.member_id, application.identifier)
+    else:
+        # A position in the association belongs to the earlier membership.
+        await save_extras(tx, {member.id: {"function": ""}})
 
     member_facts = list(
         member.accede(

@@ -240,8 +240,9 @@ def history_with_changes(
         raise ParticularsBackDated(earliest_on=in_order[0].valid_from.isoformat())
 
     before = particulars_row_on(valid_from, history).particulars
-    # Fields that an import left empty may stay empty.
-    lacking = [name for name in OPTIONAL_IN_IMPORT if not getattr(before, name)]
+    # Fields that an import left empty may stay empty, also if a scheduled value is cancelled.
+    present = particulars_row_on(min(valid_from, today), history).particulars
+    lacking = [name for name in OPTIONAL_IN_IMPORT if not getattr(present, name)]
     stated_before = _stated_values(asdict(before), history)
     requested = {**stated_before, **changes}
     if requested["legal_name_en"] == before.legal_name_en == before.legal_name_zh:

@@ -92,6 +92,11 @@ class Succession(Model):
     effective_on: date
 
 
+class ScheduledChange(Model):
+    effective_on: date
+    values: dict[str, str | list[str] | bool | None]
+
+
 class MembershipDetails(Model):
     periods: list[FullPeriod]
     announced_endings: list[AnnouncedEnding]
@@ -101,6 +106,7 @@ class MembershipDetails(Model):
     not_handed_over_by: str | None = None
     succession: Succession | None = None
     listed_as_left_at: datetime | None = None
+    scheduled_changes: list[ScheduledChange] = []
 
 
 class Member(Named, Record):
@@ -286,6 +292,9 @@ class MembersApi(Endpoints):
 
     async def change(self, id: str, changes: MemberChangesInput) -> None:
         await self._request("PATCH", "members", id, body=changes)
+
+    async def cancel_scheduled_change(self, id: str, day: str) -> None:
+        await self._request("DELETE", "members", id, "scheduled-changes", day)
 
     async def replace_extras(self, id: str, extras: NewExtras) -> None:
         await self._request("PUT", "members", id, "extras", body=extras)

@@ -1,6 +1,7 @@
 """Editing a member's details and the office's notes, and correcting its entry in the register."""
 
 from collections.abc import Mapping
+from datetime import date
 from typing import Any
 
 from fastapi import APIRouter, Response
@@ -36,6 +37,12 @@ EXTRAS = ActionTexts(
     ),
     _l("The notes have been saved."),
     button=_l("Save"),
+)
+CANCEL_SCHEDULED = ActionTexts(
+    _l("Cancel the change"),
+    _l("These details will not change on that day. Changes for other days stay."),
+    _l("The change has been cancelled."),
+    button=_l("Do not change these details"),
 )
 _FLAGS = ("unreachable", "post_returned")
 
@@ -212,7 +219,34 @@ async def edit_details(page: CurrentPage, id: str) -> Response:
 
     is_name_taken = form.refusal and form.refusal.code == "name_taken"
     form.name_confirmed.is_omitted = not (is_name_taken or form.name_confirmed.value)
-    return await render_member_form(page, form, ACTIONS["change"], member, "members/change.html")
+    return await render_member_form(
+        page, form, ACTIONS["change"], member, "members/change.html", sectors=sectors
+    )
+
+
+@router.api_route("/{id}/scheduled-changes/{day}", methods=FORM)
+async def cancel_scheduled_change(page: CurrentPage, id: str, day: date) -> Response:
+    member = await page.api.members.get(id)
+    form = await page.form(Form, member, "change")
+    scheduled = member.details.scheduled_changes if member.details else ()
+    changes = [change for change in scheduled if change.effective_on == day]
+    if not changes and page.formdata is None:
+        return page.redirect(f"members/{id}")
+
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.members.cancel_scheduled_change(id, day.isoformat())
+            return page.redirect(f"members/{id}", CANCEL_SCHEDULED.done)
+
+    return await render_member_form(
+        page,
+        form,
+        CANCEL_SCHEDULED,
+        member,
+        "members/scheduled_change.html",
+        changes=changes,
+        sectors=await page.site.texts.sectors(),
+    )
 
 
 @router.api_route("/{id}/extras", methods=FORM)

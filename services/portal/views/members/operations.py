@@ -5,6 +5,7 @@ from services.portal.web.i18n import _, _l
 OPERATIONS = {
     # The register
     "change_particulars": _l("Edited the details"),
+    "cancel_scheduled_change": _l("Cancelled a scheduled change"),
     "replace_extras": _l("Edited the office’s notes"),
     "correct_entry": _l("Submitted a correction"),
     "confirm_correction": _l("Approved a correction"),

@@ -4,9 +4,11 @@ import asyncio
 from collections.abc import Sequence
 from datetime import date
 from functools import partial
+from typing import Literal
 
 from fastapi import APIRouter, Response
 
+from services.portal.api import Refused
 from services.portal.client.endpoints import all_pages
 from services.portal.client.figures import Figures, ReportedChange
 from services.portal.client.models import Service
@@ -51,9 +53,15 @@ LABELS = {
 _EVERYBODY = ("signed-in",)
 _IN_CASES = ("case_officer", "authority")
 LISTS = {
-    "members_count": ("members?as_of={to_day}", _EVERYBODY),
-    "members_joined": ("members?sort=-member_since", _EVERYBODY),
-    "members_ceased": ("members?status=ceased", _EVERYBODY),
+    "members_count": ("members?as_of={as_of}", _EVERYBODY),
+    "members_joined": (
+        "figures/members?kind=joined&from_day={from_day}&to_day={to_day}",
+        _EVERYBODY,
+    ),
+    "members_ceased": (
+        "figures/members?kind=ceased&from_day={from_day}&to_day={to_day}",
+        _EVERYBODY,
+    ),
     "applications_open_now": ("applications", ("registrar",)),
     "applications_late_now": ("applications?status=submitted", ("registrar",)),
     "ballots_adopted": ("proposals", _EVERYBODY),
@@ -104,6 +112,41 @@ async def figures_page(
     if not page.has_role("secretary", "authority"):
         return await page.render("figures/restricted.html")
 
+    try:
+        return await _render_figures(page, from_day, to_day)
+    except Refused as refusal:
+        if refusal.code != "period_reversed":
+            raise
+        return await _render_figures(page, None, None, is_reversed=True)
+
+
+@router.get("/figures/members")
+async def counted_members(
+    page: CurrentPage,
+    kind: Literal["joined", "ceased"] = "joined",
+    from_day: OptionalDate = None,
+    to_day: OptionalDate = None,
+    cursor: str | None = None,
+) -> Response:
+    """List the members that a figure counts as having joined or left in a period."""
+    period = await page.api.figures.get("membership", from_day, to_day)
+    changes = await page.api.figures.member_changes(
+        period.from_day, period.to_day, cursor, kind=kind
+    )
+
+    (figure,) = (figure for figure in period.figures if figure.name == f"members_{kind}")
+    return await page.render(
+        "figures/members.html",
+        label=LABELS[figure.name],
+        count=figure.count,
+        period=period,
+        changes=changes,
+    )
+
+
+async def _render_figures(
+    page: Page, from_day: date | None, to_day: date | None, *, is_reversed: bool = False
+) -> Response:
     read = partial(page.api.figures.get, from_day=from_day, to_day=to_day)
     required_service, *optional_services = SECTIONS
     overdue, register, membership_figures, other_figures = await asyncio.gather(
@@ -117,10 +160,11 @@ async def figures_page(
         "figures/figures.html",
         today=register.as_of,
         period=membership_figures,
+        is_reversed=is_reversed,
         overdue=overdue,
         chart=await growth_chart(page, register.as_of, register.members_count),
         sections=[
-            (title, _linked_rows(page, part))
+            (title, _linked_rows(page, part, register.as_of))
             for title, part in zip(
                 SECTIONS.values(), [membership_figures, *other_figures], strict=True
             )
@@ -183,13 +227,14 @@ def _rows(parts: Sequence[Figures]) -> list[tuple[str, int]]:
     ]
 
 
-def _linked_rows(page: Page, part: Figures) -> list[tuple[str, int, str]]:
+def _linked_rows(page: Page, part: Figures, today: date) -> list[tuple[str, int, str]]:
     """Return each figure with the path of its list, or with an empty one if the visitor may not open that."""
+    days = {"from_day": part.from_day, "to_day": part.to_day, "as_of": min(part.to_day, today)}
     rows = []
     for figure, (label, count) in zip(part.figures, _rows([part]), strict=True):
         path, roles = LISTS.get(figure.name, ("", ()))
         is_linked = count and page.has_role(*roles)
-        rows.append((label, count, path.format(to_day=part.to_day) if is_linked else ""))
+        rows.append((label, count, path.format(**days) if is_linked else ""))
     return rows
 
 

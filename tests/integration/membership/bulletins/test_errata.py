@@ -125,3 +125,33 @@ async def test_a_name_that_is_rejected_in_time_is_never_published(office):
     await advance_to_next_month(office)
 
     assert FALSE_NAME not in str(await bulletin_edition(office, 2))
+
+
+async def publish_errata_to(office, *numbers):
+    """Publish bulletin 1, and then an erratum to each of these editions."""
+    await office.member()
+    await advance_to_next_month(office)
+    for number in numbers:
+        text = {"correction_zh": "更正", "correction_en": "Correction"}
+        await office.registrar.post(f"/v1/bulletins/{number}/errata", text, expect=201)
+
+
+async def errata_by_edition(office):
+    return [(await bulletin_edition(office, number))["errata"] for number in (1, 2, 3, 4)]
+
+
+async def test_an_erratum_marks_only_its_own_edition_and_the_original(office):
+    await publish_errata_to(office, 1, 1, 3)
+
+    assert await errata_by_edition(office) == [[2, 3, 4], [], [4], []]
+
+
+async def test_an_erratum_whose_edition_is_unknown_marks_only_the_original(office):
+    await publish_errata_to(office, 1, 1)
+
+    await office.execute("""
+        INSERT INTO bulletins (number, id, erratum_of, from_day, to_day, published_at, content)
+        SELECT 4, 'bul_old', erratum_of, from_day, to_day, published_at, content FROM bulletins WHERE number = 3
+    """)
+
+    assert await errata_by_edition(office) == [[2, 3, 4], [], [], []]
