@@ -9,18 +9,19 @@ from tests.support.pages.portal_client import PortalClient
 
 @dataclass(frozen=True)
 class IssuedPaper:
-    """The first paper on the English page at ``path``. ``reader`` may download its Word file."""
+    """The paper at ``index`` on the English page at ``path``. ``reader`` may download its Word file."""
 
     reader: PortalClient
     path: str
     first_seen: PrintedPaper
+    index: int = 0
 
     @classmethod
-    async def read(cls, reader: PortalClient, path: str) -> "IssuedPaper":
-        return cls(reader, path, printed_papers(await reader.html(path))[0])
+    async def read(cls, reader: PortalClient, path: str, index: int = 0) -> "IssuedPaper":
+        return cls(reader, path, printed_papers(await reader.html(path))[index], index)
 
     async def now(self) -> PrintedPaper:
-        return printed_papers(await self.reader.html(self.path))[0]
+        return printed_papers(await self.reader.html(self.path))[self.index]
 
     async def with_note(self, words: str) -> PrintedPaper:
         """Wait for a note with these words, and assert that the body is unchanged."""

@@ -86,7 +86,8 @@ async def test_a_notice_keeps_its_deadline_and_notes_the_new_one(work, officer):
 @pytest.mark.usefixtures("_holidays")
 async def test_a_notice_that_is_still_to_be_posted_leads_with_the_new_deadline(work, officer):
     case = await work.case_by_post()
-    notice = await letter_of(work, officer, case, "service")
+    page = (await work.letters(case))["service"]
+    notice = await IssuedPaper.read(officer, page, index=1)  # after its cover letter
 
     await work.declare_day_off(await due_on(officer, case, "response"))
 
