@@ -58,6 +58,12 @@
   - "/v1/notices body.next_cursor: * (secretary)"
   - "/v1/notices body: fewer items"
 
+- check: answers
+  changelog: "also lists each `role`"
+  differences:
+  - "/v1/cases-personal-data body.places: more items (case_officer)"
+  - "/v1/cases-personal-data body.places: more items (mediator)"
+
 - check: errors
   changelog: "with `account_not_an_address`"
   differences:

@@ -23,7 +23,10 @@ from shared.kernel.headers import JSON, preferred_media_type
 BYTE_ORDER_MARK = "\ufeff"
 """The byte order mark. Without it, spreadsheet programs decode a UTF-8 file with the local legacy encoding."""
 
-API_ONLY_FIELDS = frozenset({"object", "url", "allowed_actions", "next_action", "withheld_actions"})
+API_ONLY_FIELDS = frozenset(
+    {"object", "url", "allowed_actions", "next_action", "withheld_actions"}
+    | {"awaited_paper", "is_on_hold"}  # programs read the cell `deadlines` by position
+)
 MAX_NESTING_DEPTH = 3
 VERSION_PREFIX = "v"
 """The prefix for version numbers, which makes spreadsheet programs treat them as text and leave them unchanged."""

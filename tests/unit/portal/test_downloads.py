@@ -121,7 +121,7 @@ async def test_a_file_retains_the_type_that_the_api_names() -> None:
     assert file.headers["content-type"] == "application/zip"
 
 
-def exported_cell(column: str, value: str) -> str:
+def exported_cell(column: str, value: object) -> str:
     file = SheetWriter("disputes", "en", ZONE, names={}).write([column], [{column: value}], "csv")
     _heading, cell = file.decode().splitlines()
     return cell
@@ -129,6 +129,12 @@ def exported_cell(column: str, value: str) -> str:
 
 def test_a_member_whose_name_is_unknown_is_exported_as_its_id() -> None:
     assert exported_cell("member_id", "mem_1") == "mem_1"
+
+
+def test_a_deadline_that_is_on_hold_is_exported_without_its_date() -> None:
+    deadline = {"rule": "term", "due_on": "2026-10-28", "status": "running", "is_on_hold": True}
+
+    assert exported_cell("deadlines", [deadline]) == "term: On hold"
 
 
 def test_the_id_of_a_matter_is_shortened_only_in_the_id_column() -> None:

@@ -57,6 +57,12 @@ def test_items_stand_inside_their_article_and_repealed_provisions_are_left_out()
     ]
 
 
+def test_an_officers_role_is_shown_by_its_name() -> None:
+    (entry,) = place_entries([place("officer", "in_use", role="case_officer")], FORMATS)
+
+    assert entry.values == [("Role", "Case officer")]
+
+
 def test_deletable_places_come_first_repeats_are_dropped_and_actions_are_counted() -> None:
     places = [
         place("account", "record"),

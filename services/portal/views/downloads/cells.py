@@ -103,6 +103,8 @@ class SheetWriter:
         if "due_on" in value:
             rule = RULE_NAMES.get(value["rule"])
             name = rule.in_language(self.language) if rule else value["rule"]
+            if value.get("is_on_hold"):  # its due date does not apply
+                return f"{name}: {pgettext('deadline', 'On hold')}"
             return f"{name}: {value['due_on']} ({self._text(value['status'], 'status')})"
 
         if "new" in value:

@@ -1,4 +1,4 @@
-"""Describes what a person did, for the workbook of their personal data."""
+"""Describes what a person did, for the page and the workbook of their personal data."""
 
 import re
 
@@ -152,6 +152,8 @@ def value_label(field: str, value: str) -> str:
     """Translate a value that is a name in the API. Any other value is returned unchanged."""
     if field == "capacity":
         return str(VALUES["capacity"].get(value, value))
+    if field == "role":
+        return str(VALUES["roles"].get(value, value))
     if field not in ("operation", "action"):
         return value
 

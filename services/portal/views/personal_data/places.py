@@ -7,6 +7,7 @@ from datetime import datetime
 
 from services.portal.client.models import Text
 from services.portal.client.personal_data import PersonalDataRecord
+from services.portal.views.personal_data.activity import value_label
 from services.portal.web.formats import Formats
 from services.portal.web.i18n import _, _l, _lp, localized
 
@@ -53,7 +54,9 @@ FIELDS = {
     "name": _lp("personal data", "Name"),
     "operation": _lp("personal data", "Action"),
     "read_at": _lp("personal data", "Read"),
+    "reason": _l("Reason"),
     "remark": _lp("personal data", "Note"),
+    "role": _lp("personal data", "Role"),
     "sha256": _lp("personal data", "File checksum"),
     "title": _lp("personal data", "Subject"),
     "valid_from": _lp("personal data", "Valid from"),
@@ -103,7 +106,9 @@ def entry_of(place: PersonalDataRecord, formats: Formats) -> PlaceEntry:
     values = [
         (
             FIELDS.get(name, name),
-            formats.moment(datetime.fromisoformat(text)) if name in INSTANTS else text,
+            formats.moment(datetime.fromisoformat(text))
+            if name in INSTANTS
+            else value_label(name, text),
         )
         for name, text in place.data.items()
     ]

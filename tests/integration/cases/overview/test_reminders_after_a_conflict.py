@@ -142,3 +142,14 @@ async def test_an_officer_who_stays_away_for_a_year_is_not_reminded(office: Case
     await advance_and_list_reminders(office, 2)
 
     assert await reminders_by_address(office) == {}
+
+
+async def test_the_remembered_roles_are_in_the_officers_personal_data(office: CaseOffice) -> None:
+    officer = office.app.as_(LI, Role.CASE_OFFICER, Role.MEDIATOR)
+
+    places = (await officer.get("/v1/cases-personal-data"))["places"]
+
+    assert {(place["data"]["role"], place["kept_because"]) for place in places} == {
+        ("case_officer", "in_use"),
+        ("mediator", "in_use"),
+    }

@@ -1,5 +1,7 @@
 """A respondent's time runs out only after the paper that started it has reached the respondent."""
 
+import csv
+
 import pytest
 
 from services.cases.docket.domain.acts import Effect
@@ -89,6 +91,18 @@ async def test_the_deadline_of_an_unopened_paper_does_not_expire(office):
     refusal = await case.as_officer(1, "findings", FINDINGS, expect=409)
     assert (refusal["code"], refusal["entry"]) == ("paper_not_delivered", SERVICE)
     assert (await case.deadline("response"))[1] == "running"
+
+
+async def test_a_deadline_in_an_exported_list_ends_with_its_date_and_status(office):
+    """Programs read this cell, so it has no further fields."""
+    await served(office)
+    headers = {"Accept": "text/csv"}
+
+    file = await office.officer().request("GET", "/v1/violation-cases", headers=headers)
+
+    (row,) = csv.DictReader(file.text.splitlines())
+    (cell,) = (one for one in row["deadlines"].split("; ") if "response_term" in one)
+    assert cell.split()[-2:] == [await iso_day_in(office, 15), "running"]
 
 
 async def test_nothing_is_overdue_for_a_member_that_was_not_reached(office):
