@@ -169,11 +169,17 @@ def test_every_column_is_a_field_of_its_list(documents: list[dict[str, Any]]) ->
         if "get" in methods
     }
 
-    for path, sheet in SHEETS.items():
-        operation, components = lists["members" if path == BY_POST else path]
+    def rows_of(path: str) -> tuple[dict[str, Any], dict[str, Any]]:
+        operation, components = lists[path]
         schemas = components["schemas"]
         page = operation["responses"]["200"]["content"]["application/json"]["schema"]
-        row_fields = fields_of(fields_of(page, schemas)["items"], schemas)
+        return fields_of(fields_of(page, schemas)["items"], schemas), schemas
+
+    for path, sheet in SHEETS.items():
+        row_fields, schemas = rows_of("members" if path == BY_POST else path)
+        if path == BY_POST:  # the export takes the reason from the member's receipt
+            receipt, _schemas = rows_of("notices/*/receipts")
+            row_fields = {**row_fields, "email_failure": receipt["email_failure"]}
         if path == ADDRESSEES:  # the export derives the status
             row_fields = {**row_fields, "status": row_fields["acknowledged_at"]}
 

@@ -83,7 +83,7 @@ _LABELS = {
     "record_case_letter record_inspection_letter": _lp("activity", "Recorded a member’s letter"),
     "reopening reopen_case": _lp("activity", "Reopened a case"),
     "reconsideration reconsider_case": _lp("activity", "Decided an appeal"),
-    "post_case_paper": _lp("activity", "Posted a letter in a case"),
+    "restart post_case_paper": _lp("activity", "Posted a letter in a case"),
     "post_report_letter": _lp("activity", "Posted a letter to a complainant"),
     "correct_report_sender": _lp("activity", "Corrected a complainant’s details"),
     "upload_document": _lp("activity", "Uploaded a file"),
