@@ -43,6 +43,8 @@ EXEMPT = {
     ROOT / "services/amendments/convention/summary.json",
     # The sheet names and headings of the membership record are a released file format.
     ROOT / "services/portal/views/members/record.py",
+    # These words are looked for in what users type, and are never shown.
+    ROOT / "services/cases/docket/domain/name_words.py",
 }
 
 ASCII = re.compile(r"[\x00-\x7f]+")

@@ -187,7 +187,7 @@ class NotHeardYet(Conflict):
 
 
 class PaperNotDelivered(Conflict):
-    """The paper of docket entry ``entry`` has not reached the respondent, so its deadline is on hold. Post the paper or
+    """The paper of entry ``entry`` has not reached the respondent, so its deadline is on hold. Post the paper or
     deliver it by hand, and record that.
 
     The deadline restarts with that record, or when the respondent opens the case online.

@@ -70,7 +70,7 @@ moved_reports = Table(
     "moved_reports",
     metadata,
     Column("case_id", IdText, ForeignKey("matters.id"), primary_key=True),
-    Column("report_id", IdText, ForeignKey("matters.id"), primary_key=True),
+    Column("report_id", IdText, ForeignKey("matters.id"), primary_key=True, index=True),
     comment="The reports that have left a case's file. Their authors stay confidential in that case",
 )
 
