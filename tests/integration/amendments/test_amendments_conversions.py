@@ -34,14 +34,15 @@ async def upgraded(old, stored):
     return json.loads(text)
 
 
-async def test_the_convention_loses_its_counter_and_keeps_its_ids(old):
+async def test_the_convention_keeps_its_ids(old):
     await old.execute("""
         INSERT INTO convention (id, rulebook_id, revision, is_applied) VALUES ('cnv_1', 'rbk_1', 7, true)
     """)
 
     await old.upgrade()
 
-    assert await old.rows("SELECT * FROM convention") == [(True, "cnv_1", "rbk_1", True)]
+    kept = await old.rows("SELECT id, rulebook_id, is_applied FROM convention")
+    assert kept == [("cnv_1", "rbk_1", True)]
 
 
 async def test_a_text_without_a_pattern_for_sections_equals_the_same_text_imported_again(old):

@@ -19,8 +19,8 @@ def test_every_action_that_a_member_can_see_is_named_in_an_event():
         if rule.visible_to & MEMBERS and procedure is not INSPECTION
     }
 
-    # A discontinuance is named by its outcome, and nobody is told of their own tip.
-    assert actions - NAMED_STEPS <= {"discontinuance", "tip"}
+    # A discontinuance is named by its outcome, a restart as an extension, and nobody is told of their own tip.
+    assert actions - NAMED_STEPS <= {"discontinuance", "restart", "tip"}
 
 
 def test_every_named_step_has_a_headline_unless_its_title_gives_the_date():
