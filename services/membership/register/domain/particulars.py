@@ -227,7 +227,7 @@ def history_with_changes(
     """Return a new history of a unit's details, with ``changes`` applied from ``valid_from``. It is sorted oldest
     first.
 
-    A field's new value carries forward into later rows, up to the first row that itself changed that field. A unit
+    A field's new value carries forward into later rows, up to the first day that itself changed that field. A unit
     without an English name has none after a renaming either.
     ``is_name_correction`` has no effect unless a name changes. Raises ``NameCorrectionScheduled``,
     ``ParticularsBackDated``, ``NothingChanged`` or ``ParticularsNotValid``.
@@ -267,15 +267,19 @@ def history_with_changes(
     stated_after = _stated_values(asdict(after), history)
     carried_forward = {name: stated_after[name] for name in changes}
     later_rows = [row for row in in_order if row.valid_from > valid_from]
-    for row in later_rows:
+    for row, following in zip_longest(later_rows, later_rows[1:]):
         values = _stated_values(asdict(row.particulars), history)
-        carried_forward = {
+        carried = {
             name: value
             for name, value in carried_forward.items()
             if values[name] == stated_before[name]
         }
-        details = Particulars(**_stored_values(values | carried_forward))
+        details = Particulars(**_stored_values(values | carried))
         new_history.append(replace(row, particulars=details))
+
+        # A change that was cancelled or replaced is valid on no day, so only the last row of a day can stop a value.
+        if following is None or following.valid_from > row.valid_from:
+            carried_forward = carried
     return new_history
 
 

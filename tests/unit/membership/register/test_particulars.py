@@ -230,6 +230,37 @@ def test_a_scheduled_change_corrected_before_its_date_never_takes_effect() -> No
     assert [row.entered_version for row in effective_rows(corrected)] == [3, 9, 13]
 
 
+def names_after(*entered: tuple[int, str]) -> list[str]:
+    """Enter names, each for a number of days from today. Return the names today, and in 10 and in 20 days."""
+    history = HISTORY
+    for version, (days, name) in enumerate(entered, start=12):
+        history = history_with_changes(
+            history,
+            {"legal_name_zh": name},
+            valid_from=TODAY + timedelta(days),
+            today=TODAY,
+            register_version=version,
+        )
+    rows = (particulars_row_on(TODAY + timedelta(days), history) for days in (0, 10, 20))
+    return [row.particulars.legal_name_zh for row in rows]
+
+
+def test_a_cancelled_change_does_not_undo_a_newer_one_on_its_day() -> None:
+    present = RENAMED.legal_name_zh
+    assert names_after((20, "甲公司"), (20, present), (0, "乙公司")) == ["乙公司"] * 3
+
+
+def test_two_scheduled_changes_can_be_cancelled_latest_first() -> None:
+    present = RENAMED.legal_name_zh
+    scheduled = (10, "甲公司"), (20, "乙公司")
+    assert names_after(*scheduled, (20, "甲公司"), (10, present)) == [present] * 3
+
+
+def test_a_corrected_scheduled_change_survives_a_change_for_an_earlier_day() -> None:
+    names = names_after((20, "错名公司"), (20, "正名公司"), (0, "乙公司"))
+    assert names == ["乙公司", "乙公司", "正名公司"]
+
+
 def test_scheduled_changes_are_dropped_when_the_membership_ends() -> None:
     """The unit left on 31 March, before its change scheduled for June, and rejoined in May."""
     planned = change(date(2026, 6, 1), legal_name_zh="未来公司")
