@@ -133,6 +133,20 @@ async def test_the_repair_is_no_renaming_and_the_stale_copy_is_not_published(off
     assert await renamings(office) == [[(NEW, NEW)], [(NEW, NEW)]]
 
 
+async def test_a_copy_that_outlasted_two_renamings_is_not_published(office):
+    newest = "云南苍山数据集团有限公司"
+    unit = await member_with_stale_copy(office)
+    await office.skip(DAY)
+    await import_names(office, unit, legal_name_zh=newest)
+    await office.execute("UPDATE particulars SET legal_name_en = :old", old=OLD)
+
+    assert await renamings(office) == [[(NEW, NEW), (newest, newest)]] * 2
+    report = await office.registrar.list_all(
+        f"/v1/register/report?from_day={date(2000, 1, 1)}&to_day={await office.today()}&kind=renamed"
+    )
+    assert [row["former_name_en"] for row in report] == [OLD, NEW]
+
+
 async def test_a_new_english_name_alone_is_no_renaming(office):
     unit = await member_without_english_name(office)
 
