@@ -175,6 +175,7 @@ async def test_the_service_handles_exactly_these_events(service: Service) -> Non
         "cases.matter.step_named.v1",
         "cases.matter.further_step_named.v1",
         "cases.matter.letter_set_aside.v1",
+        "cases.work.account_reminded.v1",
         "membership.mandate.system_disconnected.v1",
         "membership.mandate.person_left.v1",
         *FOR_THE_LOG,
