@@ -88,7 +88,7 @@ async def edit_representative(
     member = await members.lock_member(tx, member_id, expected)
 
     mandate, facts = grants.edit_mandate(
-        member, mandate_id, new_id("rep"), edit, subject_of(by), tx.now, tx.zone
+        member, mandate_id, new_id("rep"), edit, by=subject_of(by), now=tx.now, zone=tx.zone
     )
     if facts:
         await notify_unit_of_mandate(tx, member, by, "representative_changed", mandate)
@@ -118,7 +118,9 @@ async def remove_representative(
     if keep_webhooks and mandate.subject == by.subject:
         raise OwnWebhooksKept
 
-    await record_removal(tx, register, member, by, mandate, facts, keep_webhooks)
+    await record_removal(
+        tx, register, member, by, mandate, facts=facts, keep_webhooks=keep_webhooks
+    )
     return member, mandate
 
 
@@ -234,7 +236,7 @@ async def revoke_representative(
 
     if rulebook.has_four_eyes:
         await check_no_conflict_of_interest(tx, subject_of(by), member.id)
-    await record_removal(tx, register, member, by, mandate, facts)
+    await record_removal(tx, register, member, by, mandate, facts=facts)
     return member, mandate
 
 

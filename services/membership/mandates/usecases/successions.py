@@ -44,7 +44,7 @@ async def vacate_seats(tx: Transaction, register: LockedRegister) -> int:
         if ended := succession.mandates_to_vacate(member, tx.now):
             registrar = Actor(code.released_by, frozenset({Role.REGISTRAR}))
             facts = member.end_mandates(ended, tx.now)
-            await record_removal(tx, register, member, registrar, ended[-1], facts)
+            await record_removal(tx, register, member, registrar, ended[-1], facts=facts)
 
         code.vacated_at = tx.now
         await store.save_codes(tx, code)
