@@ -557,7 +557,7 @@ async def test_an_outdated_proposal_says_why_it_ended_and_offers_to_start_again(
 ) -> None:
     proposal, _ = outdated
 
-    assert "another amendment changed the same paragraph" in await author.text(page_of(proposal))
+    assert "has ended because it conflicts with" in await author.text(page_of(proposal))
     assert f"{NEW_DRAFT_PAGE}?again={proposal['id']}" in await author.html(page_of(proposal))
 
 
