@@ -9,8 +9,10 @@ from sqlalchemy import Row
 
 from services.membership.imports import store
 from services.membership.imports.domain.annulment import ImportedEntry
+from services.membership.imports.domain.change_list import CHANGE_LIST_COLUMNS
 from services.membership.imports.domain.findings import ImportFindings, QuotedCells, layout_answers
 from services.membership.imports.domain.list_problems import explain_problem
+from services.membership.imports.domain.member_list import MEMBER_LIST_COLUMNS
 from services.membership.imports.errors import ImportFileGone, NothingToAnnul, NoUnknownRows
 from services.membership.imports.schemas import (
     ANSWERS_DESCRIPTION,
@@ -381,12 +383,13 @@ def _import_out(row: Row[Any], url: str, findings: ImportFindings | None = None)
         ]
         sheets = [sheet for sheet in findings.sheets if sheet]
 
+    read_columns = CHANGE_LIST_COLUMNS if row.has_changes else MEMBER_LIST_COLUMNS
     return ImportOut.from_row(
         row,
         object="import",
         url=f"{url}/v1/imports/{row.id}",
         left_out=row.left_out or [],
-        columns={key: name for key, name in row.columns.items() if key in COLUMN_ALIASES},
+        columns={key: name for key, name in row.columns.items() if key in read_columns},
         extra_columns={key: name for key, name in row.columns.items() if key not in COLUMN_ALIASES},
         requested_by=SubjectOut.of(row.requested_by),
         warnings=warnings,

@@ -159,6 +159,18 @@ class ImportOut(View):
             description="In a list of changes, the number of current members that it marks as having left. Their rows are skipped."
         ),
     ] = 0
+    rows_with_changes: Annotated[
+        int,
+        Field(
+            description="In a list of changes, the number of `rows_accepted` that differ from the register."
+        ),
+    ] = 0
+    superseded_by: Annotated[
+        str | None,
+        Field(
+            description="The id of the import that has since written this file, if it was stored with `ask`."
+        ),
+    ] = None
 
 
 class ImportEntryOut(View):

@@ -62,6 +62,17 @@ IMPORT_ROWS = paginated(
 REFUSED_ROWS = IMPORT_ROWS.where(func.cardinality(import_rows.c.problems) > 0)
 _HAS_STORED_FILE = imports.c.file.is_not(None) & imports.c.finished_at.is_not(None)
 _ROWS_UNKNOWN = func.coalesce(func.json_array_length(imports.c.findings["unknown_lines"]), 0)
+_ROWS_WITH_CHANGES = (
+    select(func.count())
+    .where(
+        import_rows.c.import_id == imports.c.id,
+        imports.c.has_changes,
+        func.cardinality(import_rows.c.problems) == 0,
+    )
+    .correlate(imports)
+    .scalar_subquery()
+)
+"""A list of changes stores no result for a row that changes nothing."""
 _IMPORTS = select(
     *(
         column
@@ -69,6 +80,7 @@ _IMPORTS = select(
         if column.name not in ("file", "answers", "findings", "only_lines")
     ),
     (_HAS_STORED_FILE & (imports.c.status != "done")).label("can_continue"),
+    _ROWS_WITH_CHANGES.label("rows_with_changes"),
     _ROWS_UNKNOWN.label("rows_unknown"),
     (_HAS_STORED_FILE & (_ROWS_UNKNOWN > 0)).label("can_import_unknown_rows"),
     func.coalesce(imports.c.findings["departures"].as_integer(), 0).label("rows_listed_as_left"),
@@ -505,6 +517,24 @@ _SAVE_FINDINGS = (
 
 async def save_findings(tx: Transaction, import_id: str, findings: ImportFindings) -> None:
     await tx.run(_SAVE_FINDINGS, import_id=import_id, findings=findings)
+
+
+async def supersede_checks(tx: Transaction, import_id: str) -> None:
+    """Mark the stored checks of an import's file that the import leaves nothing to do for, and delete their files.
+
+    These are the checks as the same kind of list, and those of a list of changes that found only the imported rows.
+    """
+    await tx.run(
+        """
+        UPDATE imports SET superseded_by = done.id, file = NULL FROM imports AS done
+        WHERE done.id = :id AND imports.status IN ('checked', 'refused') AND imports.file = done.file AND (
+            imports.has_changes = done.has_changes OR done.only_lines IS NOT NULL AND NOT EXISTS (
+                SELECT FROM import_rows WHERE import_id = imports.id AND line <> ALL (done.only_lines)
+            )
+        )
+        """,
+        id=import_id,
+    )
 
 
 async def finish_import(

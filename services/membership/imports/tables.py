@@ -51,6 +51,7 @@ imports = Table(
     Column("answers", ValueJson(dict[str, Choice])),
     Column("findings", ValueJson(ImportFindings)),
     Column("only_lines", ARRAY(Integer)),
+    Column("superseded_by", IdText),
     CheckConstraint(
         "status IN ('queued', 'checking', 'refused', 'checked', 'done', 'failed')",
         name="status_known",

@@ -127,6 +127,14 @@ def exported_cell(column: str, value: object) -> str:
     return cell
 
 
+def test_the_register_leaves_an_english_name_blank_that_repeats_the_chinese_one() -> None:
+    members = [{"legal_name_zh": "甲", "legal_name_en": name} for name in ("甲", "A Ltd.")]
+
+    file = SheetWriter("members", "zh", ZONE, names={}).write(list(members[0]), members, "csv")
+
+    assert file.decode().splitlines()[1:] == ["甲,", "甲,A Ltd."]
+
+
 def test_a_member_whose_name_is_unknown_is_exported_as_its_id() -> None:
     assert exported_cell("member_id", "mem_1") == "mem_1"
 

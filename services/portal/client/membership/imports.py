@@ -53,6 +53,8 @@ class Import(Model):
     rows_unknown: int = 0
     can_import_unknown_rows: bool = False
     rows_listed_as_left: int = 0
+    rows_with_changes: int = 0
+    superseded_by: str | None = None
 
 
 class RowRefusalReason(Text):

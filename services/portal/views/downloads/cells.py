@@ -65,6 +65,9 @@ class SheetWriter:
             return _("Entered by mistake")
         if column.startswith(CUSTOM):
             return _number_or_text(custom_columns(record).get(column, ""))
+        if self.path == "members" and column == "legal_name_en":
+            # The API repeats the Chinese name of a member that has no English one.
+            return None if record[column] == record["legal_name_zh"] else record[column]
 
         parent, _dot, field = column.rpartition(".")
         inner = (record.get(parent) or {}) if parent else record

@@ -169,6 +169,9 @@ async def import_page(
     page: PublicPage, id: str, only_refused: OptionalBool = None, rows_at: str | None = None
 ) -> Response:
     job = await page.api.imports.get(id)
+    if job.superseded_by:
+        return page.redirect(f"imports/{job.superseded_by}")
+
     questions = questions_of(job)
     form = await page.form(form_for(questions))
     return await _render_report(
@@ -181,6 +184,9 @@ async def continue_import(page: PublicPage, id: str) -> Response:
     """Check or import the stored file with the registrar's answers. The button ``skip`` leaves out invalid rows."""
     page.require("registrar")
     job = await page.api.imports.get(id)
+    if job.superseded_by:
+        return page.redirect(f"imports/{job.superseded_by}")
+
     questions = questions_of(job)
     form = await page.form(form_for(questions))
 

@@ -19,19 +19,21 @@ CORRECT = "a list cannot change this: correct the entry of the member"
 async def test_bulk_update_rejects_changes_to_identifier_and_membership_dates_and_says_what_to_do(
     office: MembershipOffice,
 ) -> None:
-    await office.import_file(member_list_csv(*(office.unit() for _ in range(3))))
+    await office.import_file(member_list_csv(*(office.unit() for _ in range(4))))
     rows = await export_members(office)
     rows[0]["identifier"] = office.unit().identifier
     rows[1]["member_since"], rows[2]["ceased_on"] = "2014-08-22", f"{await office.today()}"
+    rows[3]["ceased_on"] = "年底"
 
     job = await office.import_file(to_csv(rows), has_changes=True)
 
     assert job["status"] == "refused"
-    assert job["rows_refused"] == 3
+    assert job["rows_refused"] == 4
     assert await problems_by_line(office, job) == {
         2: [f"identifier: {CORRECT}"],
         3: [f"acceded_on: {CORRECT}"],
-        4: ["ceased_on: a list cannot change this: record the ending of the member"],
+        4: ["the list says that this member has left: record its termination"],
+        5: ["ceased_on: a list cannot change this: record the ending of the member"],
     }
 
     # The reason names the column as the file does. In Chinese, it points to the action "correct the entry".
