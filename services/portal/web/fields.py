@@ -26,7 +26,10 @@ from shared.kernel.names import normalize_pasted
 
 
 class Field(wtforms.Field):
-    """Base class of the form fields. ``controller`` is the field that ``when`` names."""
+    """Base class of the form fields. ``controller`` is the field that ``when`` names.
+
+    A ``mark`` is shown as a badge below the label.
+    """
 
     kind: ClassVar[str]
 
@@ -43,6 +46,7 @@ class Field(wtforms.Field):
         self.required = required
         self.when = when
         self.controller: Field | None = None
+        self.mark = ""
         self.is_omitted = False
 
     @property

@@ -62,6 +62,7 @@ class SlipChanges:
         rewordings: Sequence[Rewording] = (),
     ) -> None:
         self.changed: list[ChangedText] = []
+        self._old = old
         self._new = new
         self._decisions = {rewording.key: rewording.new_text for rewording in rewordings}
         self._old_columns = {question.text for question in old if question.repeated}
@@ -74,6 +75,19 @@ class SlipChanges:
         }
         kept = {question.text for question in self._successors.values()}
         self._added = [question for question in new if question.text not in kept]
+
+    @property
+    def asked_again(self) -> list[str]:
+        """The texts of the correction's questions that are new, or to which an earlier answer may not fit."""
+        fitting = {
+            new.text
+            for old in self._old
+            if (new := self._successors.get(old.text))
+            and len(self._options[old.text]) == len(old.options)
+            and (new.multiple or not old.multiple)
+            and (new.repeated or not old.repeated)
+        }
+        return [question.text for question in self._new if question.text not in fitting]
 
     def check_decisions_fit(self) -> None:
         """Raise ``RewordingUnknown`` if a decision that two texts mean the same has no effect."""

@@ -140,6 +140,7 @@ async def preview_circular(db: Reader, circular_id: str, on: date | None = None)
         by_post=reach.by_post,
         answer_again=await count_answering_again(db, reach.circular, changes),
         rewordings=changes.changed,
+        asked_again=changes.asked_again if original_id else (),
     )
 
 

@@ -120,6 +120,7 @@ class Preview(Model):
     """What members would get if the circular were sent now. ``reach`` is their number.
 
     ``by_post`` counts those that need a letter, and ``answer_again`` those whose earlier reply is not enough.
+    ``asked_again`` has the questions concerned.
     """
 
     title: Text
@@ -130,6 +131,7 @@ class Preview(Model):
     questions: list[ReplyFormQuestion]
     answer_again: int
     rewordings: list[Rewording]
+    asked_again: list[str]
 
     @property
     def has_undecided_rewordings(self) -> bool:

@@ -130,6 +130,7 @@ def tally_of(totals: ReplyTotals, slip: str | None) -> ReplyTally:
     """Return the totals of a circular's replies, each with a label.
 
     If the first question is a choice, the rest is counted for each option: a member that declines may leave names.
+    A decimal question asks for an amount rather than for people, so it has an overall total too.
     """
     rows_label = _("People listed") if repeated_for(slip) == "person" else _("Comments listed")
     if not totals.by_first_answer:
@@ -140,6 +141,11 @@ def tally_of(totals: ReplyTotals, slip: str | None) -> ReplyTally:
             (_("%(figure)s (%(option)s)", figure=label, option=group.option), count)
             for group in totals.by_first_answer
             for label, count in _figures(group, rows_label)
+        ]
+        figures += [
+            (_("%(figure)s (total)", figure=question.text), Decimal(question.decimal_sum))
+            for question in totals.questions
+            if question.decimal_sum is not None
         ]
 
     return ReplyTally(

@@ -248,6 +248,7 @@ async def _reply_form(page: Page, message: Message) -> ReplyForm:
         message.questions,
         message.reply,
         lambda api, title, content: api.inbox.upload(message.id, title, content),
+        must_answer_again=message.is_reply_owed,
     )
 
 

@@ -133,7 +133,12 @@ async def reply_list(
     notice = await page.api.notices.replies(id, limit=1)
     circular = await page.api.circulars.get(notice.about_id)
     follow_up = await read_follow_up(
-        page, id, circular.reply_slip, cursor, status=status, q=q.strip()
+        page,
+        id,
+        circular.reply_slip,
+        cursor,
+        status="" if circular.corrected_by else status,
+        q=q.strip(),
     )
 
     return await page.render(
@@ -242,6 +247,7 @@ async def enter_reply(page: CurrentPage, id: str, member_id: str) -> Response:
         notice.questions,
         member.reply,
         lambda api, title, content: api.notices.upload(id, member_id, title, content),
+        must_answer_again=member.must_answer_again,
     )
 
     if await form.is_valid():

@@ -39,6 +39,7 @@ class ReplyForm(Form):
 
     questions: Sequence[ReplyFormQuestion]
     rows: RowsField[FieldGroup]
+    has_marks = False
 
     def __init__(
         self, api: Api, formdata: IndexedFormData | None, etag: str, initial: Mapping[str, Any]
@@ -63,6 +64,14 @@ class ReplyForm(Form):
             if not field.is_empty
         }
 
+    def mark_blanks(self) -> None:
+        """Mark the questions without an answer. The answers that a correction has dropped are among them."""
+        for row in (self, *(self.rows.rows or self.rows.all_rows[:1])):
+            for _question, field in self._fields_in(row):
+                if field.is_empty and not field.entered:  # a file is entered before it is uploaded
+                    field.mark = _("To complete")
+                    self.has_marks = True
+
     def field_at(self, pointer: Sequence[str]) -> Field | RowsField[Any] | None:
         """Find the field for ``/answers/{row}/{question}``."""
         if len(pointer) < 3 or not pointer[1].isdecimal():
@@ -82,10 +91,17 @@ class ReplyForm(Form):
 
 
 async def reply_form(
-    page: Page, questions: Sequence[ReplyFormQuestion], reply: Reply | None, upload: Uploader
+    page: Page,
+    questions: Sequence[ReplyFormQuestion],
+    reply: Reply | None,
+    upload: Uploader,
+    *,
+    must_answer_again: bool,
 ) -> ReplyForm:
     """Create the form for these questions, filled in with an earlier ``reply``."""
     form = await page.form(_form_class(questions), **_initial_values(questions, reply))
+    if reply and must_answer_again:
+        form.mark_blanks()
 
     async def store(api: Client, file: ChosenFile) -> Upload:
         return await upload(api, file.name[-LINE_LENGTH:], file.content)

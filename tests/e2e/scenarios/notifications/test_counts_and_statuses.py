@@ -161,12 +161,29 @@ async def correct_a_typo_and_a_unit(original: Sent) -> Sent:
     await office.complete(f"{path}/rewordings", {"r0": "0", "r1": "again"})
 
     for page in (path, f"{path}/issue"):
-        assert "must answer again: 1." in await office.text(page)
+        text = await office.text(page)
+        assert "must answer again: 1." in text
+        assert "Asked again: “房费（万元）”." in text
     await office.complete(f"{path}/issue")
     return await Sent.read(original.suite, original.scenario, draft_id)
 
 
+async def assert_original_has_its_replies_and_misses_none(original: Sent) -> None:
+    for query in ("", "?status=unanswered"):
+        text = await original.office.text(f"{original.record}/replies{query}")
+        assert "王敏 · 经理 · 480" in text
+        assert "Not replied" not in text
+
+
 async def answer_again_and_confirm(sent: Sent) -> None:
+    for visitor, path in (
+        (sent.member(0), f"/inbox/{sent.notice_id}"),
+        (sent.office, f"{sent.record}/replies/{sent.scenario.units[0]}"),
+    ):
+        assert "房费（万元） To complete" in await visitor.text(path), path
+    for place in (1, 2):  # a reply that still counts, and a first one
+        assert "To complete" not in await sent.member(place).text(f"/inbox/{sent.notice_id}/reply")
+
     page = await sent.member(0).complete(f"/inbox/{sent.notice_id}", {"rows-0-q4": "1"})
     assert "王敏 · 经理 · 1" in page
     await sent.member(1).complete(f"/inbox/{sent.notice_id}/acknowledgement")
@@ -219,7 +236,7 @@ async def test_all_places_agree_after_replies_a_correction_and_a_withdrawal(suit
 
         correction = await correct_a_typo_and_a_unit(original)
         await assert_everywhere(correction, AGAIN, UNCONFIRMED, SILENT)
-        assert "王敏 · 经理 · 480" in await original.office.text(f"{original.record}/replies")
+        await assert_original_has_its_replies_and_misses_none(original)
 
         await answer_again_and_confirm(correction)
         await assert_everywhere(correction, REPLIED, REPLIED, SILENT)

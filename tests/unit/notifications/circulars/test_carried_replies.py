@@ -119,6 +119,22 @@ def test_a_second_correction_does_not_excuse_a_member_from_answering_again():
     assert changes(MEETING, MEETING).carry(reply, was_incomplete=True).must_answer_again
 
 
+@pytest.mark.parametrize(
+    ("old", "new", "expected"),
+    [
+        ("单位\n职物\n电话", "职务\n单位", []),
+        ("单位\n元：小数", "单位\n万元：小数\n住宿", ["万元", "住宿"]),
+        ("收入：数字", "收入：小数", ["收入"]),
+        ("论坛：甲/乙/丙", "论坛：甲/乙", ["论坛"]),
+        ("论坛：甲/乙（可多选）", "论坛：甲/乙", ["论坛"]),
+        ("单位\n每人\n电话", "单位\n电话", ["电话"]),
+    ],
+    ids=["same meaning", "reworded and added", "kind", "removed option", "single", "asked once"],
+)
+def test_the_questions_that_are_asked_again_are_named(old, new, expected):
+    assert changes(old, new, Rewording("职物", None, "职务")).asked_again == expected
+
+
 def test_only_new_questions_of_the_same_kind_are_candidates():
     (change,) = changes("单位\n职物", "单位\n职务\n人数：数字").changed
     assert (change.question, change.candidates, change.is_decided) == ("职物", ("职务",), False)

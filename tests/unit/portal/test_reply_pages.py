@@ -1,0 +1,75 @@
+"""What the pages say about the replies to a circular and to its correction."""
+
+from decimal import Decimal
+from types import SimpleNamespace
+
+import pytest
+from markupsafe import Markup
+
+from services.portal.client.notifications.circulars import Preview, ReplyFormQuestion, Rewording
+from services.portal.client.notifications.notices import ReplyTotals
+from services.portal.views.circulars.follow_up import tally_of
+from services.portal.views.circulars.reply_form import _form_class
+from services.portal.web.i18n import using_language
+from services.portal.web.templating import environment
+from tests.support.postgres import ZONE
+
+QUESTIONS = [
+    ReplyFormQuestion(text="方式", kind="choice", options=["现场", "线上"], repeated=False),
+    ReplyFormQuestion(text="经费", kind="decimal", options=[], repeated=False),
+    ReplyFormQuestion(text="姓名", kind="text", options=[], repeated=True),
+    ReplyFormQuestion(text="房费", kind="number", options=[], repeated=True),
+]
+
+
+def marked_fields(**answers):
+    with using_language("en"):
+        form = _form_class(QUESTIONS)(None, None, "", answers)
+        form.mark_blanks()
+    return {field.name for field in form.walk() if getattr(field, "mark", "")}
+
+
+def test_the_blank_answers_are_marked_row_by_row():
+    rows = [{"q2": "王敏", "q3": 0}, {"q2": "李强"}]
+    assert marked_fields(q0="现场", rows=rows) == {"q1", "rows-1-q3"}
+
+
+def test_a_list_of_which_nothing_is_left_is_marked():
+    assert marked_fields(q0="现场", q1="1", rows=[]) == {"rows-0-q2", "rows-0-q3"}
+
+
+@pytest.mark.parametrize("is_decided", [False, True])
+def test_the_confirmation_names_what_is_asked_again_and_warns_of_open_decisions(is_decided):
+    rewording = Rewording(
+        question="元", option=None, candidates=["万元"], new_text=None, is_decided=is_decided
+    )
+    preview = Preview.model_construct(
+        answer_again=2, asked_again=["万元", "住宿"], rewordings=[rewording]
+    )
+    parts = environment("en", ZONE).get_template("circulars/parts.html").module
+
+    with using_language("en"):
+        text = Markup(parts.carried_replies(SimpleNamespace(allowed_actions=[]), preview))
+
+    assert "Asked again: “万元”, “住宿”." in text.striptags()
+    assert ("You have not decided" in text) is not is_decided
+
+
+def test_a_decimal_question_has_an_overall_total_beside_those_of_the_options():
+    def totals(amount, *first):
+        question = {"text": "经费", "sum": None, "decimal_sum": amount, "options": []}
+        return {"replied": 1, "people": 0, "files": 0, "questions": [*first, question]}
+
+    choice = {"text": "方式", "sum": None, "decimal_sum": None, "options": []}
+    groups = [totals("12.5") | {"option": "现场"}, totals("3.75") | {"option": "线上"}]
+    counts = dict.fromkeys(("addressed", "outstanding", "unanswered", "answer_again"), 0)
+    replies = ReplyTotals(**totals("16.25", choice), **counts, by_first_answer=groups)
+
+    with using_language("en"):
+        figures = dict(tally_of(replies, None).figures)
+
+    assert figures == {
+        "经费 (现场)": Decimal("12.5"),
+        "经费 (线上)": Decimal("3.75"),
+        "经费 (total)": Decimal("16.25"),
+    }
