@@ -23,6 +23,7 @@ def standing_label(developments: Sequence[Development], format_day: Callable[[da
         "took_effect": pgettext("result", "Took effect on %(date)s", date=day),
         "under_appeal": pgettext("result", "Under appeal"),
         "reopened": pgettext("result", "Reopened"),
+        "on_hold": pgettext("result", "The cancellation is on hold"),
         "takes_effect": pgettext("result", "Takes effect on %(date)s", date=day),
     }
     return labels.get(developments[0].kind, "")

@@ -105,7 +105,7 @@ async def interpret_and_translate(they):
     words["text_zh"] = "“个人信息”包括设备标识和位置信息。"
     await they.do("Replace this interpretation", {**words, "in_own_case": True})
     await they.open(first)
-    await they.sees("A later interpretation replaces this one.")
+    await they.sees("A later interpretation replaces this one from")
     await they.keep_snapshot("replaced")
     await they.open("/convention")
     await they.follow("Change the English translation")

@@ -25,8 +25,8 @@ async def test_members_and_registrars_keep_the_register(browser, suite, office, 
     a, b, c, d, *_ = (f"/members/{member['id']}" for member in listed)
     async with covering(browser, suite, members.ROUTERS, screenshots, EXEMPT) as they:
         await keep_own_details(they, a)
-        await schedule_and_cancel(they, a, "member-a")
         await schedule_and_cancel(they, a, "registrar")
+        await schedule_and_cancel(they, a, "member-a")
         await share_the_work(they, office, a)
         await hand_over(they, b)
         await keep_the_register(they, a, listed[1]["identifier"])

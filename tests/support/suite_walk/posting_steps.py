@@ -1,6 +1,7 @@
 """Steps that leave a respondent without a representative, and mark its papers as posted."""
 
 from random import Random
+from typing import Any
 
 from tests.support.suite_walk.deadline_rules import UNPOSTED
 from tests.support.suite_walk.step import Step
@@ -49,11 +50,18 @@ async def post_paper(world: World, step: Step) -> None:
     body = {"posted_on": step.body["posted_on"]}
     await world.send(step.actor, "POST", f"{path}/letters/{number}/posting", body)
 
-    if await world.send(step.actor, "GET", path) != before:
+    after = await world.send(step.actor, "GET", path)
+    if number in _awaited_papers(after):
+        world.report("a posted paper is still awaited", step.target, number)
+    if number not in _awaited_papers(before) and after != before:
         world.report("a posting changes the case", step.target)
     for paper in await world.find_all(step.actor, UNPOSTED):
         if (paper["case_id"], paper["number"]) == (before["id"], number):
             world.report("a posted paper is still a task", step.target, number)
+
+
+def _awaited_papers(case: dict[str, Any]) -> set[int | None]:
+    return {deadline["awaited_paper"] for deadline in case["deadlines"]}
 
 
 WEIGHTS = {choose_revocation: 1, choose_posting: 2}

@@ -309,6 +309,9 @@ async def _offer_choices(page: Page, form: DraftForm, draft: Circular | None) ->
         kinds = ["all", "sector", *kinds]
     else:
         kinds = ["all", *kinds]
+        form.audience.description = _(
+            "Other members cannot read it. Those that join later can read what went to all members."
+        )
     form.audience.choices = {kind: AUDIENCES[kind] for kind in kinds}
 
     original = await page.api.circulars.get(draft.corrects) if draft and draft.corrects else None
