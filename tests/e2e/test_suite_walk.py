@@ -16,7 +16,7 @@ from tests.support.suite_walk.walk import ACTIONS, Walk
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
-FIXED_SEEDS = range(1, 6)
+FIXED_SEEDS = range(1, 7)
 SITUATIONS = {
     "an appeal lifts a stayed expulsion",
     "an appeal upholds a stayed expulsion",

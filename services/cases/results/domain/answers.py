@@ -26,3 +26,9 @@ def milder_answer(given: Answer, case: Matter) -> Answer | None:
     )
     is_same = len(milder.provisions) == len(given.provisions) and milder.measure == given.measure
     return None if is_same else milder
+
+
+def says_the_same(given: Answer, new: Answer) -> bool:
+    """Check whether a new answer would only repeat the given one."""
+    has_same_provisions = set(given.provisions) == set(new.provisions)
+    return has_same_provisions and replace(given, provisions=new.provisions) == new

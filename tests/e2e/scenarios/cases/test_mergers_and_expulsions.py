@@ -124,10 +124,15 @@ async def test_default_effective_date_is_day_after_reconsideration_deadline(suit
         await prepare_for_decision(scenario, case)
         decider = PortalClient(suite, f"officer-2-{scenario.units[A]}", Role.CASE_OFFICER)
         form = await decider.open_form(f"{page_of(case)}/decision")
-        (day,) = form.values["effective_on"]
-        await decider.follow(await decider.send(form, {"measure": "circular", **STATEMENT}))
-        terms = (await scenario.unit(A).get(path_of(case)))["deadlines"]
-        (last_day,) = (t["due_on"] for t in terms if "reconsideration" in t["rule"])
+
+        await decider.follow(await decider.send(form, {"measure": "cancellation", **STATEMENT}))
+
+        decided = await scenario.unit(A).get(path_of(case))
+        (last_day,) = (t["due_on"] for t in decided["deadlines"] if "reconsideration" in t["rule"])
+        docket = await scenario.unit(A).list_all(f"{path_of(case)}/docket")
+        (day,) = (
+            entry["details"]["effective_on"] for entry in docket if entry["action"] == "decision"
+        )
         assert date.fromisoformat(day) == date.fromisoformat(last_day) + timedelta(days=1)
 
 

@@ -310,7 +310,7 @@ async def test_a_permitted_client_cannot_vote(
 async def test_a_machine_client_cannot_act_as_a_private_person(scenario: Scenario) -> None:
     """A request without the member header would otherwise be a private person's."""
     for path in ("/v1/reports", "/v1/documents"):
-        refused = await scenario.as_("system").request("POST", path, {}, expect=403)
+        refused = await scenario.as_("system").request("POST", path, {"text": "材料"}, expect=403)
         assert refused.json()["code"] == "no_mandate"
 
 
