@@ -398,7 +398,9 @@ async def test_blocking_leaves_no_copy_of_a_circular(office: DeletionOffice) -> 
 
 async def with_a_member(office: DeletionOffice, chief: str) -> tuple[Scenario, Caller]:
     member, path = await office.admit(chief)
-    return scenario_of(office.suite, [path.rpartition("/")[2]]), member
+    scenario = scenario_of(office.suite, [path.rpartition("/")[2]])
+    scenario.unit = lambda _place: member  # it has no demo account that could open its papers
+    return scenario, member
 
 
 async def publish_a_result(scenario: Scenario, words: Mapping[str, Any]) -> None:
@@ -421,6 +423,8 @@ async def test_blocked_result_remains_only_in_the_docket(office: DeletionOffice)
     words = {
         **{part: {x: markers[f"{part}.{x}"] for x in ("zh", "en")} for part in ("text", "summary")},
         "redactions": [{x: markers[f"redactions.{x}"] for x in ("what", "why")}],
+        # A confirmation repeats words of the text.
+        "confirmed_disclosures": [markers.setdefault("confirmed_disclosures", markers["text.zh"])],
     }
     scenario, member = await with_a_member(office, "chief@result.example")
     await publish_a_result(scenario, words)
