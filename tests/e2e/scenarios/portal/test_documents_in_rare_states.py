@@ -48,11 +48,11 @@ async def test_a_decision_quotes_the_defence_in_a_merged_case(suite):
         await scenario.do(scenario.unit(0), merged, "response", text="数据来自公开渠道。")
         await scenario.do(investigator, merged, "joining", case_id=case["id"], **TEXT)
 
-        await suite.advance(20)  # the deadline for a response passes
+        await scenario.advance_days(20)  # the deadline for a response passes
         await scenario.do(
             investigator, case, "findings", findings=[finding(1)], intended="circular", **TEXT
         )
-        await suite.advance(20)  # the deadline of the hearing passes
+        await scenario.advance_days(20)  # the deadline of the hearing passes
         await scenario.assign(2, case, "decider")
         await scenario.do(scenario.officer(2), case, "decision", measure="circular", **TEXT)
 
@@ -234,6 +234,7 @@ async def scheduled(suite):
         secretary = PortalClient(suite, "li", Role.SECRETARY)
     api, body = secretary.api, {"zh": "请参加。\n特此通知。"}
     original = await api.post("/v1/circulars", a_circular(body=body, reply_slip="姓名"), 201)
+    first_preview = await api.get(f"{path_of(original)}/preview")
     await api.act(original, "issue", {"document_number": "YIA/1"})
 
     correction = await api.act(original, "correction", {}, 201)
@@ -245,6 +246,7 @@ async def scheduled(suite):
     return SimpleNamespace(
         original=original,
         day=day,
+        original_due=date.fromisoformat(first_preview["acknowledge_by"]["on"]),
         due=date.fromisoformat(preview["acknowledge_by"]["on"]),
         letter=await secretary.text(page_of(correction), "zh"),
     )
@@ -254,11 +256,17 @@ async def test_a_scheduled_correction_cites_the_original(scheduled):
     assert "《关于用户信息保护的通知》（YIA/1）" in scheduled.letter
 
 
-async def test_the_deadline_of_a_scheduled_correction_counts_from_its_day_of_issue(scheduled):
-    day, due, letter = scheduled.day, scheduled.due, scheduled.letter
+async def test_a_scheduled_correction_keeps_the_deadline_of_its_original(scheduled):
+    assert scheduled.due == scheduled.original_due
 
-    assert due > day
-    assert f"请于{due.year}年{due.month}月{due.day}日前（含当日）反馈回执。 特此通知。" in letter
+
+async def test_the_letter_of_a_scheduled_correction_omits_a_deadline_that_will_have_passed(
+    scheduled,
+):
+    due = scheduled.due
+
+    assert due < scheduled.day
+    assert f"{due.year}年{due.month}月{due.day}日前（含当日）" not in scheduled.letter
 
 
 async def test_blocking_a_circular_frees_the_number_of_its_scheduled_correction(suite, scheduled):

@@ -232,7 +232,7 @@ async def test_a_form_sent_after_the_token_has_expired_can_be_sent_again(suite: 
 async def forms_that_ask_for_no_sign_in(suite: Suite, section: str, id: str) -> list[str]:
     """Open each form of a record as a signed-out visitor."""
     forms = [
-        re.sub(r"{\w+}", id, address.path)
+        re.sub(r"{\w+}", id, address.path.replace("{day}", "2030-01-01"))
         for address in all_addresses()
         if address.path.startswith(f"/{section}/{{id}}/") and "POST" in address.methods
     ]

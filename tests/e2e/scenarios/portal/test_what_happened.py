@@ -104,7 +104,8 @@ async def test_an_offer_with_a_date_that_cannot_be_tracked_is_not_sent(work, dis
         await author.submit(f"{page_of(dispute)}/offer", {"text": "2099-02-30 pays"})
     )
     await author.api.post(f"{path_of(dispute)}/offer", past, 422)
-    assert "无法设置提醒" in text_of(await author.send(form, {"text": "乙方于7月15日前付款。"}))
+    warned = await author.send(form, {"text": "乙方于7月15日前付款。"})
+    assert "只有写明年份的完整日期才能设置提醒" in text_of(warned)
     assert len(await work.scenario.docket(author.api, dispute)) == 1, "only the filing"
 
 

@@ -35,6 +35,7 @@ PAPERS = [
     "complaint-outcome",
     "complaint-question",
     "complaint-refusal",
+    "cover-letter",
     "deadline",
     "decision",
     "decision-by-post",
@@ -61,6 +62,9 @@ VARYING = {
 }
 """What differs between two runs, with its placeholder."""
 
+AFTER_COVER = 1
+"""The index of a posted paper that starts a deadline. Its cover letter comes first."""
+
 SENDER = {"name": "王芳", "postal_address": "示例街1号"}
 
 
@@ -77,11 +81,11 @@ class Examples:
     def _staff(self, name, role):
         return PortalClient(self.work.suite, f"{name}-{self.scenario.units[0]}", role)
 
-    async def keep(self, name, reader, path, count=1):
-        """Keep the first ``count`` papers on a page."""
+    async def keep(self, name, reader, path, count=1, start=0):
+        """Keep ``count`` papers on a page, from the one at index ``start``."""
         lines = []
         for language in ("zh", "en"):
-            for paper in printed_papers(await reader.html(path, language))[:count]:
+            for paper in printed_papers(await reader.html(path, language))[start : start + count]:
                 lines += [*paper.body, ""]
 
         text = "\n".join(lines)
@@ -92,13 +96,14 @@ class Examples:
     async def keep_letter(self, name, case, action):
         await self.keep(name, self.officer, (await self.work.letters(case))[action])
 
-    async def keep_posted(self, kind, case):
+    async def keep_posted(self, kind, case, start=0):
         async def posted():
             papers = (await self.officer.api.get(f"{path_of(case)}/postings"))["papers"]
             return [paper for paper in papers if paper["kind"] == kind]
 
         (paper,) = await eventually(posted)
-        await self.keep(kind, self.officer, f"{page_of(case)}/letters/{paper['number']}")
+        page = f"{page_of(case)}/letters/{paper['number']}"
+        await self.keep(kind, self.officer, page, start=start)
 
     async def today(self):
         return (await self.work.secretary.get("/v1/register"))["as_of"]
@@ -225,7 +230,10 @@ async def record_letter(examples, case, action):
 async def issue_other_papers_by_post(examples):
     scenario = examples.scenario
     case = await examples.work.expel(await examples.work.case_by_post())
-    await examples.keep_letter("decision-by-post", case, "decision")
+    decision = (await examples.work.letters(case))["decision"]
+    await examples.keep("cover-letter", examples.officer, decision)
+    await examples.keep("decision-by-post", examples.officer, decision, start=AFTER_COVER)
+    await scenario.post_papers(case)
 
     await record_letter(examples, case, "reconsideration-request")
     await examples.keep_posted("appeal-receipt", case)
@@ -235,7 +243,7 @@ async def issue_other_papers_by_post(examples):
     ruling = {"outcome": "annulled", "cancellation": "never_ceased", "text": "证据不足。"}
     await scenario.officer(4).act(case, "reconsideration", ruling)
     await scenario.do(scenario.officer(3), case, "reopening", text="发现新的证据。")
-    await examples.keep_posted("reopening", case)
+    await examples.keep_posted("reopening", case, start=AFTER_COVER)
 
     request = {"text": "请自查。", "provisions": ["art_8"], "audience": {"kind": "all"}}
     inspection = await scenario.officer(1).post("/v1/inspections", request, 201)
@@ -245,7 +253,7 @@ async def issue_other_papers_by_post(examples):
     await scenario.assign(1, inherited, "investigator")
     await scenario.do(scenario.officer(1), inherited, "service", text="请说明有关情况。")
     await merge_respondent(scenario, inherited, OTHER, BY_POST)
-    await examples.keep_posted("succession", inherited)
+    await examples.keep_posted("succession", inherited, start=AFTER_COVER)
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
