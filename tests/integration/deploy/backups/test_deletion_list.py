@@ -57,8 +57,8 @@ def assert_backup_reports_a_damaged_list(folder: Path) -> None:
 
 
 def record_a_contacts_deletion(url: str) -> None:
-    """List one contact as deleted, without erasing its address."""
-    first = "SELECT 'contact', member_id, entered_version, now() FROM particulars LIMIT 1"
+    """List one contact's address as deleted, without erasing it."""
+    first = "SELECT 'contact', member_id, entered_version, now(), 'contact_email' FROM particulars LIMIT 1"
     execute_blocking(url, f"INSERT INTO deletions {first}")
 
 
