@@ -28,6 +28,7 @@ UNPAGINATED = {
     "list_phone_contacts",
     "list_postal_addresses",
     "list_recorded_names",
+    "list_request_people",
     "list_circular_documents",
     "list_events",
 }

@@ -163,6 +163,20 @@ async def list_phone_contacts(world: World) -> Request:
     return get(f"/v1/register/phone-contacts?id={world.own}&id={world.other}", Who.SECRETARY)
 
 
+async def list_request_people(world: World) -> Request:
+    """Two phone numbers without a name have been stored with one mailbox."""
+    registrar = world.as_(Who.REGISTRAR)
+    address = f"{secrets.token_hex(4)}@unit.example"
+    for phone in ("13800000001", "13800000002"):
+        contact = {"contact_email": address, "contact_phone": phone}
+        await registrar.request(
+            "PATCH", f"/v1/members/{world.other}", contact, headers={"If-Match": "*"}, expect=200
+        )
+
+    request = await registrar.post("/v1/deletion-requests", {"person_email": address}, expect=201)
+    return get(f"{path_of(request)}/people", Who.REGISTRAR)
+
+
 async def list_postal_addresses(world: World) -> Request:
     return get(f"/v1/register/postal-addresses?id={world.own}&id={world.other}", Who.CASE_OFFICER)
 
@@ -250,6 +264,7 @@ FULLER_REQUESTS: dict[str, Factory] = {
             list_phone_contacts,
             list_postal_addresses,
             list_recorded_names,
+            list_request_people,
             list_receipts,
             list_member_receipts,
             list_replies,
