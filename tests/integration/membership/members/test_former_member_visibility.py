@@ -53,6 +53,7 @@ async def public_responses(
         ("/v1/register", ""),
         ("/v1/register/growth", ""),
         ("/v1/register/movements", ""),
+        ("/v1/endings/earliest-withdrawal", ""),
         ("/v1/register/names", "?" + "&".join(f"id={unit.member_id}" for unit in units)),
         ("/v1/bulletins", ""),
     ]
