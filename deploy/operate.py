@@ -210,13 +210,13 @@ def check(
 
     Exits with status 1 if any check fails. After their first start, that includes stopped services.
     """
-    from deploy import check
+    from deploy.checks import running
 
-    results = asyncio.run(check.check(management, gateway, with_advice=advice))
+    results = asyncio.run(running.check(management, gateway, with_advice=advice))
     for name, passed, text in results:
         mark = "[green]✓[/]" if passed else "[red]✗[/]"
         console.print(f"{mark} {name}: {escape(text)}", soft_wrap=True, highlight=False)
 
-    for warning in check.warnings():
+    for warning in running.warnings():
         console.print(f"[yellow]![/] warning: {warning}", soft_wrap=True, highlight=False)
     raise typer.Exit(0 if all(passed for _, passed, _ in results) else 1)

@@ -1,1 +1,1 @@
-"""The single checks that ``gongyue check`` runs. Each returns a sentence, or raises."""
+"""``gongyue check``. Each single check returns a sentence, or raises."""

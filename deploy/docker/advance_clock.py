@@ -3,8 +3,8 @@
 from contextlib import AsyncExitStack
 from datetime import timedelta
 
-from deploy.clock import ClockedService, TestClock
 from deploy.service_definitions import services
+from deploy.trial.clock import ClockedService, TestClock
 from shared.db.database import Database
 
 

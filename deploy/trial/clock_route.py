@@ -8,7 +8,7 @@ from starlette.requests import Request
 from starlette.responses import JSONResponse, Response
 from starlette.routing import Route
 
-from deploy.clock import ClockError, TestClock
+from deploy.trial.clock import ClockError, TestClock
 from shared.http.access.rules import RoleMissing
 from shared.http.errors.problems import BodyTooLarge, InvalidRequest, SignInRequired
 from shared.http.strict import Body, parse_json

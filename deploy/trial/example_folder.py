@@ -12,7 +12,7 @@ from typing import Any
 from sqlalchemy import text
 from sqlalchemy.ext.asyncio import AsyncConnection
 
-from deploy.clock import SET_ADVANCE
+from deploy.trial.clock import SET_ADVANCE
 from shared.db.database import Database
 from shared.service.declaration import Service
 

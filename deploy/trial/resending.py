@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from deploy.clock import ClockedService
+from deploy.trial.clock import ClockedService
 from shared.contracts.catalog import is_sent_to
 
 _PUBLISHED = """

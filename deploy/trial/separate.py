@@ -22,11 +22,11 @@ from rich.console import Console
 from rich.table import Table
 
 import shared
-from deploy.clock import ClockedService, TestClock
 from deploy.gateway.configuration import write_configuration
 from deploy.gateway.hub import create_hub
 from deploy.gateway.settings import GatewaySettings, PeerSettings
 from deploy.trial import broker
+from deploy.trial.clock import ClockedService, TestClock
 from deploy.trial.gateway import find_nginx, nginx
 from deploy.trial.processes import CHILD_CAN_USE_RESERVED_PORT, ChildProcess, reserved_port
 from deploy.trial.resending import resend_undelivered

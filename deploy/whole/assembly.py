@@ -11,11 +11,11 @@ from starlette.types import ASGIApp, Receive, Scope, Send
 
 from deploy.service_definitions import accepts_complaints
 from deploy.sign_in_provider import create_sign_in
-from deploy.trial_features import TrialFeatures
 from deploy.whole.admission import AdmissionControl
 from deploy.whole.host import ServiceDispatcher
 from deploy.whole.response_cache import ResponseCache
 from deploy.whole.transport import InProcessClient
+from deploy.whole.trial_features import TrialFeatures
 from services.notifications.settings import NotificationsSettings
 from services.portal.app import portal_routes
 from services.portal.web.site import Site

@@ -5,8 +5,8 @@ from collections.abc import Awaitable, Callable, Iterable, Mapping
 from datetime import timedelta
 from typing import Any, TypeVar
 
-from deploy.clock import ClockedService, TestClock
 from deploy.demo.caller import Caller, path_of
+from deploy.trial.clock import ClockedService, TestClock
 from shared.http.app_state import service_state
 from shared.kernel.actor import Role
 from tests.bench.growth.installation import ISSUER, Installation, account

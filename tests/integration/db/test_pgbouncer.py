@@ -10,7 +10,7 @@ from sqlalchemy import text
 from sqlalchemy.engine import make_url
 from sqlalchemy.exc import DBAPIError
 
-from deploy.check import check
+from deploy.checks.running import check
 from shared.db.database import Database
 from shared.db.wakeups import Topic
 from tests.support.eventually import eventually

@@ -9,7 +9,7 @@ from functools import partial
 import pytest
 from sqlalchemy import text
 
-from deploy.clock import ClockedService, TestClock
+from deploy.trial.clock import ClockedService, TestClock
 from services.cases.service import cases
 from shared import workers
 from shared.db.database import Database

@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 
 from sqlalchemy import text
 
-from deploy.clock import ClockedService, TestClock
+from deploy.trial.clock import ClockedService, TestClock
 from services.cases.service import cases
 from shared.timers import Timer, in_one_transaction
 from tests.support.suite import SUITE

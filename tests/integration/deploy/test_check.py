@@ -9,7 +9,7 @@ import pytest
 from sqlalchemy import text
 from typer.testing import CliRunner, Result
 
-from deploy.check import warnings
+from deploy.checks.running import warnings
 from deploy.cli import app
 from deploy.demo.member_list import invented_member_list
 from deploy.issuer import DevelopmentIssuer

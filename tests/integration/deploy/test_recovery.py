@@ -8,7 +8,7 @@ import pytest
 import pytest_asyncio
 
 from deploy.backups.archive import backup, restore
-from deploy.clock import ClockedService, TestClock
+from deploy.trial.clock import ClockedService, TestClock
 from deploy.trial.suite import build_services
 from services.portal.views.office.gauges import problems_in
 from shared.contracts.cases import CancellationDecided

@@ -8,7 +8,7 @@ from datetime import UTC, datetime
 import pytest
 from sqlalchemy import delete, select, text, update
 
-from deploy.clock import ClockedService, TestClock
+from deploy.trial.clock import ClockedService, TestClock
 from services.notifications.service import notifications
 from shared.contracts.base import Envelope, envelope
 from shared.contracts.membership import BulletinPublished

@@ -2,7 +2,7 @@
 
 from datetime import date, timedelta
 
-from deploy.clock import ClockedService, TestClock
+from deploy.trial.clock import ClockedService, TestClock
 from shared.contracts.cases import OfficerAddressed, OfficersAlerted
 from tests.support.cases.office import CaseOffice
 

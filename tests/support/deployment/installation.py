@@ -14,12 +14,12 @@ import httpx
 import yaml
 from lxml import html
 
-from deploy.clock import ClockedService, TestClock
 from deploy.gateway.configuration import write_configuration
 from deploy.gateway.hub import create_hub
 from deploy.gateway.settings import GatewaySettings, PeerSettings
 from deploy.postgres.server import EmbeddedPostgres
 from deploy.trial.broker import RabbitNode
+from deploy.trial.clock import ClockedService, TestClock
 from deploy.trial.gateway import nginx
 from deploy.trial.processes import reserved_port
 from deploy.trial.separate import PARTS, Processes, as_environment, service_process

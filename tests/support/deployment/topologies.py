@@ -15,11 +15,11 @@ from types import MappingProxyType
 import httpx
 from pydantic import SecretStr
 
-from deploy.clock import ClockedService, TestClock
 from deploy.demo.caller import Caller
 from deploy.issuer import DevelopmentIssuer
 from deploy.service_definitions import services as all_services
 from deploy.trial.broker import RabbitNode
+from deploy.trial.clock import ClockedService, TestClock
 from deploy.trial.separate import Processes, serving_separately
 from deploy.trial.suite import SERVICES, prepare, serving
 from services.amendments.service import amendments

@@ -12,8 +12,8 @@ from sqlalchemy import text
 from starlette.applications import Starlette
 from stdnum.cn import uscc
 
-from deploy.clock import ClockedService, TestClock
 from deploy.demo.caller import Caller, if_match, path_of
+from deploy.trial.clock import ClockedService, TestClock
 from services.membership.register.store.register import lock_head
 from services.portal.app import portal_routes
 from services.portal.sign_in import ACCESS_TOKEN_COOKIE, SignIn

@@ -16,10 +16,10 @@ import httpx
 from fastapi import FastAPI
 from pydantic import SecretStr
 
-from deploy.clock import ClockedService, TestClock
 from deploy.demo.caller import Caller, auth_headers, if_match, path_of
 from deploy.demo.member_list import invented_identifier, invented_member_list
 from deploy.issuer import DevelopmentIssuer
+from deploy.trial.clock import ClockedService, TestClock
 from deploy.whole.host import ServiceDispatcher
 from services.amendments.service import amendments
 from services.amendments.settings import AmendmentsSettings
