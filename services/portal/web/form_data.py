@@ -10,11 +10,12 @@ from functools import partial
 from http import HTTPStatus
 from urllib.parse import parse_qsl
 
-from python_multipart.multipart import parse_options_header
 from starlette.datastructures import FormData, UploadFile
 from starlette.exceptions import HTTPException
 from starlette.requests import Request
 from starlette.types import Message
+
+from shared.kernel.headers import allows_utf8, media_type_in
 
 
 @dataclass(frozen=True)
@@ -35,11 +36,6 @@ MAX_URLENCODED_BYTES = 256 * 1024
 
 _PIECE_BYTES = 32 * 1024
 _MAX_CHARACTER_BYTES = 4
-_CHARSETS = (
-    *(b"utf-8", b"utf8", b"utf-16", b"utf-16le", b"utf-16be"),
-    *(b"gbk", b"gb2312", b"gb18030", b"cp936", b"big5", b"big5-hkscs", b"cp950"),
-    *(b"us-ascii", b"ascii", b"iso-8859-1", b"latin1", b"latin-1", b"windows-1252", b"cp1252"),
-)
 _ROW_NUMBER = "-[0-9]{1,9}-"
 
 FormValue = str | UploadFile
@@ -107,12 +103,12 @@ async def read_form(request: Request, limits: FormLimits) -> AsyncIterator[Index
 
 
 async def _parse(request: Request, limits: FormLimits) -> FormData:
-    media_type, options = parse_options_header(request.headers.get("content-type"))
-    if media_type == b"application/x-www-form-urlencoded":
+    content_type = request.headers.get("content-type", "")
+    if media_type_in(content_type) == "application/x-www-form-urlencoded":
         return await _parse_urlencoded(request, limits)
 
-    # Starlette would use any of Python's codecs, and some take quadratic time.
-    if options.get(b"charset", b"utf-8").lower() not in _CHARSETS:
+    # Starlette ignores the charset, and would garble the text.
+    if not allows_utf8(content_type):
         raise UnreadableForm("The form must be encoded in UTF-8.")
     return await _parse_multipart(request, limits)
 

@@ -14,6 +14,7 @@ from services.portal.web.form_data import (
     MAX_URLENCODED_BYTES,
     PAGE_FORM,
     IndexedFormData,
+    UnreadableForm,
     read_form,
 )
 from services.portal.web.forms import FieldGroup, Form, RowsField
@@ -199,10 +200,11 @@ async def test_a_form_that_is_expensive_to_read_is_refused(body):
     assert "The form is too large or damaged" in text_of(page)
 
 
-async def test_a_form_in_gbk_is_read():
+async def test_a_form_in_gbk_is_refused_instead_of_garbled():
     head = b'--b\r\nContent-Disposition: form-data; name="text"\r\n\r\n'
     body = head + "未经同意".encode("gbk") + b"\r\n--b--\r\n"
     request = chunked_request(body, "multipart/form-data; boundary=b; charset=GBK")
 
-    async with read_form(request, PAGE_FORM) as form:
-        assert form["text"] == "未经同意"
+    with pytest.raises(UnreadableForm, match="UTF-8"):
+        async with read_form(request, PAGE_FORM):
+            pass
