@@ -1,5 +1,6 @@
 """Random steps across the four services break no invariant. See "The random walk" in docs/design/development.md."""
 
+import asyncio
 import secrets
 from collections import Counter
 from collections.abc import AsyncIterator
@@ -9,7 +10,7 @@ import pytest_asyncio
 
 from tests.support.postgres import TestPostgres
 from tests.support.suite_walk.announcement_rules import BULLETIN, INSPECTION, PROMULGATION, RESULT
-from tests.support.suite_walk.series import run_series
+from tests.support.suite_walk.series import run_series, run_walk
 from tests.support.suite_walk.stack import Stack, driven_stack
 from tests.support.suite_walk.step import Step
 from tests.support.suite_walk.walk import ACTIONS, Walk
@@ -52,6 +53,15 @@ async def test_walks_with_fixed_seeds_take_every_step_and_break_no_rule(stack: S
     assert reached >= SITUATIONS
     assert succeeded >= {"cas.publication", "cas.reconsideration", "ballot.promulgation"}
     assert series.outcomes["final status: dsp"]["settled"]
+
+
+async def test_a_walk_keeps_its_seed_in_a_file_until_it_has_passed(stack: Stack, tmp_path) -> None:
+    walk = asyncio.create_task(run_walk(stack, 7, 3, tmp_path))
+    await asyncio.sleep(0)
+    while_running = [file.name for file in tmp_path.iterdir()]
+    await walk
+
+    assert (while_running, list(tmp_path.iterdir())) == (["seed-7.txt"], [])
 
 
 def results_of_steps(walk: Walk) -> dict[str, Counter[str]]:

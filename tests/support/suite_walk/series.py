@@ -4,12 +4,15 @@ import time
 from collections import Counter, defaultdict
 from collections.abc import Iterable
 from dataclasses import dataclass
+from pathlib import Path
 
+from tests.architecture.source_code import ROOT
 from tests.support.suite_walk.shrinking import shrink
 from tests.support.suite_walk.stack import Stack
 from tests.support.suite_walk.walk import Walk
 
 WALK_LENGTH = 250
+FAILED_WALKS = ROOT / ".cache/failed-walks"
 
 
 @dataclass(frozen=True)
@@ -20,14 +23,30 @@ class Series:
     failures: list[str]
 
 
+async def run_walk(stack: Stack, seed: int, length: int, folder: Path) -> Walk:
+    """Run one walk. Its file in ``folder`` is written first, and stays unless the walk ends without a violation."""
+    folder.mkdir(parents=True, exist_ok=True)
+    file = folder / f"seed-{seed}.txt"
+    file.write_text("The walk has not finished.\n", "utf-8")
+
+    walk = Walk(stack)
+    await walk.run(seed, length)
+
+    if walk.found:
+        lines = (f"{rule}: {violation.about}\n" for rule, (violation, _) in walk.found.items())
+        file.write_text("".join(lines), "utf-8")
+    else:
+        file.unlink(missing_ok=True)
+    return walk
+
+
 async def run_series(stack: Stack, seeds: Iterable[int], shrink_seconds: float = 120) -> Series:
     outcomes = defaultdict(Counter)
     examples = defaultdict(list)
     for seed in seeds:
         started = time.monotonic()
         cpu_started = time.process_time()
-        walk = Walk(stack)
-        await walk.run(seed, WALK_LENGTH)
+        walk = await run_walk(stack, seed, WALK_LENGTH, FAILED_WALKS)
 
         seconds = time.monotonic() - started
         cpu_seconds = time.process_time() - cpu_started
