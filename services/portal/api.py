@@ -1,14 +1,12 @@
 """Calls the public HTTP API as the visitor of a page."""
 
-import base64
-import binascii
-import json
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any, NamedTuple
 
 import httpx
+import jwt
 
 from shared.http.lists.paging import MAX_PAGE_SIZE
 from shared.http.tokens.verifier import roles_in
@@ -67,11 +65,9 @@ class Visitor:
     @cached_property
     def _claims(self) -> dict[str, Any]:
         try:
-            payload = (self.token or "").split(".")[1]
-            claims = json.loads(base64.urlsafe_b64decode(payload + "=="))
-        except (IndexError, ValueError, binascii.Error):
+            return jwt.decode(self.token or "", options={"verify_signature": False})
+        except jwt.InvalidTokenError:
             return {}
-        return claims if isinstance(claims, dict) else {}
 
     @property
     def sub(self) -> Any:

@@ -54,7 +54,7 @@ class Office(TwoFactorProvider):
             return httpx.Response(204)
         found = {
             "/v1/officers/self": self.officers.get(
-                Visitor(request.headers.get("authorization")).sub
+                Visitor(request.headers.get("authorization", "").removeprefix("Bearer ")).sub
             ),
             "/v1/officers": {"items": list(self.officers.values())},
         }

@@ -62,7 +62,7 @@ class Computer:
         if request.url.path == "/v1/mandates":
             return httpx.Response(200, json={"items": []})
         if request.url.path == "/v1/officers/self":
-            caller = Visitor(request.headers["authorization"]).sub
+            caller = Visitor(request.headers["authorization"].removeprefix("Bearer ")).sub
             if caller == "outside counsel":
                 return httpx.Response(200, json={"only_case": "cas_1"})
         return not_found(request)

@@ -1,9 +1,9 @@
 """A portal session: the member acted for, an unavailable identity provider, a damaged token, the return address."""
 
-import base64
 import time
 
 import httpx
+import jwt
 import pytest
 
 from deploy.issuer import DevelopmentIssuer
@@ -112,7 +112,7 @@ async def test_the_request_of_a_script_or_picture_is_not_sent_to_the_provider(mo
     "claims", ["1", "[]", "null", "{", '{"roles": 1, "iat": "a", "exp": 2}', '{"roles": {"a": 1}}']
 )
 def test_a_damaged_token_gives_no_role_and_no_error(claims: str) -> None:
-    visitor = Visitor(f"a.{base64.urlsafe_b64encode(claims.encode()).decode()}.c")
+    visitor = Visitor(jwt.PyJWS().encode(claims.encode(), None, algorithm="none"))
     assert visitor.roles == frozenset()
     assert not visitor.is_half_over(time.time())
 

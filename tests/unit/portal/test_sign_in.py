@@ -1,11 +1,10 @@
 """How the pages sign visitors in, and read their tokens."""
 
-import base64
-import json
 import re
 from typing import Any
 
 import httpx
+import jwt
 import pytest
 from starlette.applications import Starlette
 
@@ -22,8 +21,8 @@ from services.portal.sign_in import TOKEN_COOKIES, SignIn
     ],
 )
 def test_pages_find_the_roles_where_the_api_does(claim: str, claims: dict[str, Any]) -> None:
-    payload = base64.urlsafe_b64encode(json.dumps(claims).encode()).decode()
-    assert Visitor(f"a.{payload}.c", roles_claim=claim).roles == {"registrar"}
+    token = jwt.encode(claims, None, algorithm="none")
+    assert Visitor(token, roles_claim=claim).roles == {"registrar"}
 
 
 async def signing_in(token: str, parameters: str = "") -> tuple[httpx.AsyncClient, list[str]]:
