@@ -1,12 +1,15 @@
 """Caches the names of the officers, which pages show instead of their accounts."""
 
-import asyncio
-import time
 from collections.abc import Mapping, Set
-from contextlib import suppress
+from typing import NamedTuple
 
-from services.portal.api import Api, Refused
-from services.portal.association import CACHE_SECONDS, RETRY_SECONDS, WAIT_SECONDS
+from services.portal.api import Api
+from services.portal.cached_value import CACHE_SECONDS, CachedValue
+
+
+class _Officers(NamedTuple):
+    names: Mapping[str, str]
+    former: Set[str]
 
 
 class OfficerNameCache:
@@ -16,19 +19,24 @@ class OfficerNameCache:
     """
 
     def __init__(self) -> None:
-        self._expires_at = float("-inf")
-        self.names: Mapping[str, str] = {}
-        self.former: Set[str] = frozenset()
+        self._officers = CachedValue(_Officers({}, set()), CACHE_SECONDS)
+
+    @property
+    def names(self) -> Mapping[str, str]:
+        return self._officers.value.names
+
+    @property
+    def former(self) -> Set[str]:
+        return self._officers.value.former
 
     async def refresh(self, api: Api, *, at_once: bool) -> None:
-        """Reload the names if they have expired, or if ``at_once`` is set. If the API is down, keep the old ones."""
-        if not api.visitor.token or (time.monotonic() < self._expires_at and not at_once):
-            return
+        if api.visitor.token:
+            await self._officers.refresh(lambda: _read_officers(api), at_once=at_once)
 
-        self._expires_at = time.monotonic() + RETRY_SECONDS
-        with suppress(Refused, TimeoutError):
-            async with asyncio.timeout(WAIT_SECONDS):
-                officers = (await api.get("officers/names"))["items"]
-            self.names = {officer["digest"]: officer["name"] for officer in officers}
-            self.former = {officer["digest"] for officer in officers if officer.get("has_left")}
-            self._expires_at = time.monotonic() + CACHE_SECONDS
+
+async def _read_officers(api: Api) -> _Officers:
+    officers = (await api.get("officers/names"))["items"]
+    return _Officers(
+        names={officer["digest"]: officer["name"] for officer in officers},
+        former={officer["digest"] for officer in officers if officer.get("has_left")},
+    )

@@ -10,7 +10,7 @@ from contextlib import suppress
 import httpx
 
 from services.portal.api import Api, Refused, Visitor
-from services.portal.association import WAIT_SECONDS
+from services.portal.cached_value import WAIT_SECONDS, CachedValue
 from services.signin.signer import Signer
 from shared.kernel.actor import Role
 from shared.kernel.mailbox import MailboxFault
@@ -35,23 +35,21 @@ class MailboxStatusCache:
     def __init__(self, signer: Signer, http: httpx.AsyncClient) -> None:
         self._signer = signer
         self._http = http
-        self._expires_at = float("-inf")
+        self._is_refusing = CachedValue(
+            initial=False, seconds=CACHE_SECONDS, retry_seconds=CACHE_SECONDS
+        )
         self._reported_at = float("-inf")
-        self.is_refusing = False
+
+    @property
+    def is_refusing(self) -> bool:
+        return self._is_refusing.value
 
     async def refresh(self) -> None:
-        """Fetch the mailbox status from the notifications service, unless the cached value is still fresh."""
-        if time.monotonic() < self._expires_at:
-            return
-        expires_at = time.monotonic() + CACHE_SECONDS
-        self._expires_at = expires_at
+        await self._is_refusing.refresh(self._read_status)
 
-        with suppress(Refused, TimeoutError):
-            async with asyncio.timeout(WAIT_SECONDS):
-                status = await Api(self._http, Visitor(), "en").get("mailbox")
-            # A send attempt may have set a newer status meanwhile.
-            if self._expires_at == expires_at:
-                self.is_refusing = status["is_refusing"]
+    async def _read_status(self) -> bool:
+        status = await Api(self._http, Visitor(), "en").get("mailbox")
+        return bool(status["is_refusing"])
 
     async def report(self, fault: MailboxFault | None) -> None:
         """Report the result of sending a sign-in code to the notifications service. ``fault`` is None on success."""
@@ -60,8 +58,7 @@ class MailboxStatusCache:
             return
 
         self._reported_at = time.monotonic()
-        self.is_refusing = fault is not None
-        self._expires_at = time.monotonic() + CACHE_SECONDS
+        self._is_refusing.store(fault is not None)
 
         token = self._signer.token(sub=REPORTER_SUBJECT, roles=[Role.OPERATOR])
         with suppress(Refused, TimeoutError):

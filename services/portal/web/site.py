@@ -12,7 +12,8 @@ import httpx
 from cachetools import TTLCache
 
 from services.portal.api import Api, Refused, Visitor
-from services.portal.association import CACHE_SECONDS, AssociationCache
+from services.portal.association import AssociationCache
+from services.portal.cached_value import CACHE_SECONDS
 from services.portal.client.amendments.interpretations import Interpretation, InterpretationsApi
 from services.portal.client.cases.violation_cases import Allegation, OutcomeInForce
 from services.portal.client.endpoints import all_pages

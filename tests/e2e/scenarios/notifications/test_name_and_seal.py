@@ -190,8 +190,8 @@ async def test_pages_use_the_cached_name_while_notifications_hangs(
     suite: Suite, network: RecordingTransport, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     await Secretary(suite).set_name_and_seal("云川协会", "Yunchuan", 6)
+    monkeypatch.setattr(kept, "CACHE_SECONDS", 0)
     async with new_portal_client(network) as visitor:
-        monkeypatch.setattr(kept, "CACHE_SECONDS", 0)
         await visitor.get("/en/members")
         network.hangs = True
         for _ in range(2):
