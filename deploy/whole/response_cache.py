@@ -10,7 +10,7 @@ from starlette.datastructures import Headers
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 from deploy.whole.slots import MAX_WAIT_SECONDS
-from services.portal.sign_in import COOKIE_PREFIX
+from services.portal.sign_in.cookies import COOKIE_PREFIX
 from shared.kernel.headers import allows_shared_cache
 
 SECONDS = 1.0

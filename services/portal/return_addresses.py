@@ -4,7 +4,10 @@ import re
 from pathlib import PurePosixPath
 from urllib.parse import urlencode, urlsplit
 
+from starlette.requests import Request
+
 from services.portal.languages import LANGUAGES
+from shared.http.errors.problems import language_of
 
 MEMBER_CHOICE_PAGE = "mandates"
 """The page on which a person chooses a member to act for."""
@@ -61,3 +64,11 @@ def member_choice_address(destination: str) -> str:
     if path_without_language in ("", "/", f"/{MEMBER_CHOICE_PAGE}"):
         return address
     return f"{address}?{urlencode({'to': destination})}"
+
+
+def language_for(request: Request, to: str) -> str:
+    """Return the language of the page ``to``, or else that of the browser."""
+    language = language_prefix_of(to)
+    if language in LANGUAGES:
+        return language
+    return language_of(request.headers.get("accept-language", ""), otherwise="zh")

@@ -4,7 +4,7 @@ import re
 from dataclasses import dataclass
 from typing import Self
 
-from services.portal.sign_in import CALLBACK_PATH
+from services.portal.sign_in.cookies import CALLBACK_PATH
 from shared.http.server.origins import warn_of_malformed_origins
 from shared.logs import get_logger
 from shared.origins import parse_origins

@@ -19,7 +19,7 @@ from starlette.requests import Request
 from starlette.responses import JSONResponse, PlainTextResponse, RedirectResponse, Response
 from starlette.routing import Route
 
-from services.portal.sign_in import CALLBACK_PATH, SESSION_COOKIE, TOKEN_COOKIES
+from services.portal.sign_in.cookies import CALLBACK_PATH, SESSION_COOKIE, TOKEN_COOKIES
 from services.portal.web.form_data import SIGN_IN_FORM, read_form
 from services.portal.web.i18n import using_language
 from services.signin.layout import sign_in_language

@@ -16,7 +16,7 @@ from services.portal.api import Refused
 from services.portal.client.endpoints import AwaitsApproval
 from services.portal.languages import LANGUAGES
 from services.portal.return_addresses import language_prefix_of
-from services.portal.sign_in import SignInRefused
+from services.portal.sign_in.flow import SignInRefused
 from services.portal.web.file_fields import UploadsField
 from services.portal.web.form_data import UnreadableForm
 from services.portal.web.i18n import _, using_language
@@ -55,7 +55,7 @@ def install(app: FastAPI) -> None:
         page = page_of(request)
         is_token_rejected = refusal.status == HTTPStatus.UNAUTHORIZED and page.visitor.token
         sign_in = page.site.sign_in
-        if is_token_rejected and sign_in and (renewal := sign_in.early_renewal(request)):
+        if is_token_rejected and sign_in and (renewal := sign_in.renewal.at_once(request)):
             return renewal
 
         # Some records are public, but their forms are not. Signing in may be all that is missing.

@@ -7,7 +7,7 @@ import pytest
 import pytest_asyncio
 from playwright.async_api import expect
 
-from services.portal import sign_in_attempts
+from services.portal.sign_in import attempts
 from services.signin import codes
 from tests.support.pages.guests import guest_of_new_installation
 from tests.support.sign_in.authenticator import AuthenticatorApp
@@ -68,7 +68,7 @@ async def test_after_the_setup_of_an_authenticator_app_has_outlasted_the_attempt
     site, tab, monkeypatch
 ):
     with monkeypatch.context() as patch:
-        patch.setattr(sign_in_attempts, "ATTEMPT_SECONDS", 0)
+        patch.setattr(attempts, "ATTEMPT_SECONDS", 0)
         await open_sign_in(site, tab)
     await sign_in(site, tab, OFFICER)
     app = AuthenticatorApp(await tab.inner_text("main code"))

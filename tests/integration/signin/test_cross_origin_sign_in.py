@@ -7,7 +7,7 @@ import pytest
 from structlog.testing import capture_logs
 
 from deploy.issuer import DevelopmentIssuer
-from services.portal.sign_in import ACCESS_TOKEN_COOKIE, SESSION_COOKIE
+from services.portal.sign_in.cookies import ACCESS_TOKEN_COOKIE, SESSION_COOKIE
 from services.signin.sessions import MAX_REFRESH_TOKENS, SESSION_SECONDS, Sessions
 from services.signin.signer import Signer
 from shared.http.tokens.verifier import BadToken

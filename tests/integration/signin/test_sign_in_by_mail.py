@@ -16,7 +16,7 @@ from deploy.gateway.hub import create_hub
 from services.membership.service import membership
 from services.membership.settings import MembershipSettings
 from services.notifications.settings import NotificationsSettings
-from services.portal.sign_in import ACCESS_TOKEN_COOKIE, SESSION_COOKIE
+from services.portal.sign_in.cookies import ACCESS_TOKEN_COOKIE, SESSION_COOKIE
 from services.signin.by_mail import create_provider
 from services.signin.codes import MAX_EMAILS_PER_NETWORK
 from shared.http.tokens.verifier import TokenVerifier

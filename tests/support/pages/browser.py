@@ -13,7 +13,7 @@ from playwright.async_api import Browser, Page, async_playwright, expect
 
 from deploy.issuer import DevelopmentIssuer
 from services.portal.api import Visitor
-from services.portal.sign_in import ACCESS_TOKEN_COOKIE, RENEWAL_PAUSE_COOKIE
+from services.portal.sign_in.cookies import ACCESS_TOKEN_COOKIE, RENEWAL_PAUSE_COOKIE
 from services.signin.signer import LIFETIME_SECONDS
 
 PROGRAMS = ("chromium-headless-shell", "chromium", "google-chrome")

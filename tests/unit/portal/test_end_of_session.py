@@ -9,7 +9,11 @@ import pytest_asyncio
 
 from deploy.issuer import DevelopmentIssuer
 from services.portal.api import Visitor
-from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ID_TOKEN_COOKIE, RENEWAL_PAUSE_COOKIE
+from services.portal.sign_in.cookies import (
+    ACCESS_TOKEN_COOKIE,
+    ID_TOKEN_COOKIE,
+    RENEWAL_PAUSE_COOKIE,
+)
 from shared.kernel.actor import Role
 from tests.support.pages.portal_app import PROVIDER, not_found, portal_browser
 from tests.support.pages.portal_client import text_of
@@ -143,7 +147,7 @@ async def test_signing_out_during_an_outage_ends_our_session_and_says_what_is_le
 
 async def test_signing_out_does_not_wait_for_a_silent_provider(computer, monkeypatch):
     await computer.sign_in()
-    monkeypatch.setattr("services.portal.identity_provider.DISCOVERY_SECONDS", 0)
+    monkeypatch.setattr("services.portal.sign_in.provider.DISCOVERY_SECONDS", 0)
     computer.discovery = asyncio.Event().wait
 
     await computer.open("/sign-out")

@@ -6,7 +6,11 @@ import httpx
 import pytest
 from structlog.testing import capture_logs
 
-from services.portal.sign_in import ID_TOKEN_COOKIE, MAX_LENGTH_OF_BOTH_TOKENS, RENEWAL_PAUSE_COOKIE
+from services.portal.sign_in.cookies import (
+    ID_TOKEN_COOKIE,
+    MAX_LENGTH_OF_BOTH_TOKENS,
+    RENEWAL_PAUSE_COOKIE,
+)
 from tests.support.pages.portal_app import PROVIDER, not_found, portal_browser
 
 ENDPOINTS = ("authorization_endpoint", "token_endpoint", "end_session_endpoint")

@@ -9,7 +9,8 @@ import pytest
 from deploy.issuer import DevelopmentIssuer
 from services.portal.api import NO_MEMBER, Visitor
 from services.portal.return_addresses import safe_return_path
-from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE, UPLOAD_SECONDS
+from services.portal.sign_in.cookies import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE
+from services.portal.sign_in.renewal import UPLOAD_SECONDS
 from services.signin.signer import LIFETIME_SECONDS
 from tests.support.pages.portal_app import PROVIDER, not_found, portal_browser
 

@@ -9,7 +9,8 @@ import pytest
 from starlette.applications import Starlette
 
 from services.portal.api import Visitor
-from services.portal.sign_in import TOKEN_COOKIES, SignIn
+from services.portal.sign_in import SignIn
+from services.portal.sign_in.cookies import TOKEN_COOKIES
 
 
 @pytest.mark.parametrize(

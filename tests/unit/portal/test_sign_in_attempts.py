@@ -7,7 +7,7 @@ import pytest_asyncio
 from services.portal.app import routers
 from services.portal.return_addresses import is_download
 from services.portal.sign_in import ACCESS_TOKEN_COOKIE
-from services.portal.sign_in_attempts import ATTEMPT_COOKIES, Attempt, State
+from services.portal.sign_in.attempts import ATTEMPT_COOKIES, Attempt, State
 from tests.support.pages.portal_app import PROVIDER, not_found, portal_browser
 from tests.support.pages.portal_client import text_of
 

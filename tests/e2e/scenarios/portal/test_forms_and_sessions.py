@@ -10,7 +10,11 @@ import pytest
 import pytest_asyncio
 from lxml import html
 
-from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE, RENEWAL_PAUSE_COOKIE
+from services.portal.sign_in.cookies import (
+    ACCESS_TOKEN_COOKIE,
+    ACTING_FOR_COOKIE,
+    RENEWAL_PAUSE_COOKIE,
+)
 from services.signin.signer import LIFETIME_SECONDS
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import Suite

@@ -6,7 +6,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.routing import Route
 
-from services.portal.sign_in import TOKEN_COOKIES, TOKEN_PIECE_LENGTH
+from services.portal.sign_in.cookies import TOKEN_COOKIES, TOKEN_PIECE_LENGTH
 from tests.support.deployment.gateway_client import gateway_client
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]

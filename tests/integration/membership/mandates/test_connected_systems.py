@@ -15,7 +15,7 @@ from starlette.applications import Starlette
 
 from deploy.demo.caller import auth_headers
 from services.notifications.settings import NotificationsSettings
-from services.portal.sign_in import SESSION_COOKIE
+from services.portal.sign_in.cookies import SESSION_COOKIE
 from services.signin.by_mail import create_provider
 from shared.contracts.membership import RepresentativeAppointed
 from tests.support.membership.office import MembershipOffice, Unit

@@ -6,7 +6,7 @@ import hashlib
 from collections.abc import Mapping
 from contextlib import suppress
 from typing import Any
-from urllib.parse import parse_qsl, urlencode
+from urllib.parse import parse_qsl, urlencode, urlsplit
 
 import httpx
 from pydantic import BaseModel, ValidationError
@@ -53,6 +53,8 @@ class IdentityProvider:
         self._url = url
         self._internal_url = internal_url
         self._audience = audience
+        self.path = urlsplit(url).path
+        self.is_own = urlsplit(url)[:2] == urlsplit(redirect_uri)[:2]  # it has the pages' origin
 
         self._client_parameters = {"client_id": client_id, "redirect_uri": redirect_uri}
         self._extra_parameters = dict(parse_qsl(parameters))
