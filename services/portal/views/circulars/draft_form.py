@@ -262,6 +262,12 @@ class DraftForm(Form):
         )
 
 
+class NewDraftForm(DraftForm):
+    """The form for a draft that has not been saved, so that no colleague can have changed it."""
+
+    merges = False
+
+
 def initial_values(
     circular: Circular, questions: Sequence[ReplyFormQuestion], recipients: Sequence[str]
 ) -> dict[str, Any]:

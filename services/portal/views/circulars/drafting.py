@@ -14,13 +14,20 @@ from services.portal.views.circulars.corrections import draft_with, read_due_dat
 from services.portal.views.circulars.draft_form import (
     AUDIENCES,
     DraftForm,
+    NewDraftForm,
     files_field,
     initial_values,
 )
-from services.portal.views.circulars.recipients import members_by_function, members_with
+from services.portal.views.circulars.recipients import (
+    members_by_function,
+    members_found,
+    members_with,
+    recipient_lines,
+)
 from services.portal.web.file_fields import ChosenFile
 from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, localized, pgettext
+from services.portal.web.member_filters import MemberSearch
 from services.portal.web.page import Back, CurrentPage, Page
 from services.portal.web.refusals import ActionUnavailable, message_of
 from shared.http.strict import LINE_LENGTH
@@ -65,15 +72,28 @@ class AttachForm(Form):
 
 @router.api_route("/new", methods=FORM)
 async def new_circular(
-    page: CurrentPage, kind: Annotated[str, Query(alias="audience.kind")] = "all", again: str = ""
+    page: CurrentPage,
+    search: MemberSearch,
+    kind: Annotated[str, Query(alias="audience.kind")] = "all",
+    again: str = "",
 ) -> Response:
-    """Save a new draft, then upload its attachments. ``again`` is an earlier circular whose recipients to reuse."""
+    """Save a new draft, then upload its attachments.
+
+    ``again`` is an earlier circular whose recipients to reuse. With the kind ``found``, the form opens with the names of
+    the members that ``search`` finds.
+    """
     page.require("secretary")
     if page.formdata is not None and page.me is None:
         # Membership is unavailable, so the token is unverified. This form can be too large to build for just anybody.
         await page.api.lookups.inbox_counts()  # raises ``Refused`` if the token is invalid
 
-    form = await page.form(DraftForm, audience=kind, again=again)
+    found: dict[str, str] = {}
+    if kind == "found" and page.formdata is None:
+        kind = "members"
+        found = await recipient_lines(page.api, await members_found(page.api, search))
+
+    recipients = "\n".join(found.values())
+    form = await page.form(NewDraftForm, audience=kind, again=again, recipients=recipients)
     form.omit(form.mistake, form.removed)
     await _offer_choices(page, form, None)
 
@@ -99,8 +119,8 @@ async def change_circular(page: CurrentPage, id: str) -> Response:
         page.api.circulars.preview(id),
     )
 
-    chinese_names = {member_id: member.name.zh for member_id, member in members.items()}
-    names = [chinese_names.get(member_id) or member_id for member_id in recipient_ids]
+    lines = await recipient_lines(page.api, members.values()) if members else {}
+    names = [lines.get(member_id, member_id) for member_id in recipient_ids]
     initial = initial_values(circular, preview.questions, names)
     form = await page.form(DraftForm, circular, "draft", **initial)
     form.mistake.is_omitted = not circular.corrects
@@ -381,7 +401,7 @@ async def _earlier_recipients(page: Page, form: DraftForm) -> list[str]:
         form.again.add_error(_("All recipients of that circular have left."))
     elif former_names:
         form.audience.data = "members"
-        form.recipients.data = "\n".join(member.name.zh or member.id for member in present)
+        form.recipients.data = "\n".join((await recipient_lines(page.api, present)).values())
         form.recipients.add_error(
             _(
                 "These members have left: %(names)s. Check the remaining list, then save again.",

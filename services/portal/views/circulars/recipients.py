@@ -1,17 +1,19 @@
 """The named recipients of a circular."""
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from functools import partial
 from typing import Any, Literal
 
 from services.portal.client.endpoints import all_pages
 from services.portal.client.lookups import MemberName
+from services.portal.client.membership.members import Member, MemberListFilters
 from services.portal.client.root import Client
 from services.portal.views.circulars.pasted_names import names_in
 from services.portal.web.i18n import _
 from services.portal.web.member_field import MemberField
 from services.portal.web.page import MAX_MEMBER_IDS
+from shared.http.lists.paging import MAX_PAGE_SIZE
 from shared.kernel.names import comparison_key
 
 MAX_SEARCHES = 20
@@ -30,11 +32,7 @@ class RecipientsField(MemberField):
 
     async def prepare(self, api: Client) -> None:
         """Resolve the pasted names to member ids. Search for a limited number of unclear names, and report the rest."""
-        ids_by_name: dict[str, set[str]] = defaultdict(set)
-        members = await all_pages(api.public.members) if self.value else []
-        for member in members:
-            for name in filter(None, (member.name.zh, member.name.en, member.identifier)):
-                ids_by_name[comparison_key(name)].add(member.id)
+        ids_by_name = await _read_ids_by_name(api) if self.value else {}
 
         unclear = []
         for name in names_in(self.value, lambda text: comparison_key(text) in ids_by_name):
@@ -55,6 +53,31 @@ class RecipientsField(MemberField):
             self.process_errors = [*self.process_errors, error]
         elif self.value and not self._entries:
             self.process_errors = [*self.process_errors, _("Enter the name of a member.")]
+
+
+async def _read_ids_by_name(api: Client) -> Mapping[str, set[str]]:
+    """Return the ids of the present members by the comparison keys of their names and identifiers."""
+    ids_by_name: dict[str, set[str]] = defaultdict(set)
+    for member in await all_pages(api.public.members):
+        for name in filter(None, (member.name.zh, member.name.en, member.identifier)):
+            ids_by_name[comparison_key(name)].add(member.id)
+    return ids_by_name
+
+
+async def recipient_lines(api: Client, members: Iterable[Member | MemberName]) -> dict[str, str]:
+    """Return each member's line in a ``RecipientsField``, by id: its name, or its identifier if it has a namesake."""
+    ids_by_name = await _read_ids_by_name(api)
+
+    lines = {}
+    for member in members:
+        name = member.name.zh or member.identifier
+        namesakes = ids_by_name.get(comparison_key(name), set()) - {member.id}
+        lines[member.id] = member.identifier if namesakes else name
+    return lines
+
+
+async def members_found(api: Client, search: MemberListFilters) -> list[Member]:
+    return await all_pages(partial(api.members.listing, search, limit=MAX_PAGE_SIZE))
 
 
 async def members_with(api: Client, ids: Sequence[str]) -> dict[str, MemberName]:

@@ -2,15 +2,15 @@
 
 import asyncio
 from functools import partial
-from typing import Annotated
 
-from fastapi import APIRouter, Depends, Response
+from fastapi import APIRouter, Response
 
 from services.portal.client.endpoints import all_pages
 from services.portal.client.membership.members import MemberListFilters, Members, Position
 from services.portal.views.members.growth import growth_chart
+from services.portal.web.member_filters import MemberSearch
 from services.portal.web.page import Page, PublicPage
-from services.portal.web.params import OptionalBool, OptionalDate
+from services.portal.web.params import OptionalDate
 from shared.http.lists.paging import MAX_PAGE_SIZE
 
 router = APIRouter(prefix="/members")
@@ -18,41 +18,9 @@ router = APIRouter(prefix="/members")
 MAX_FORMER_MATCHES = 20
 
 
-async def _filters(
-    *,
-    as_of: OptionalDate = None,
-    q: str = "",
-    sector: str = "",
-    function: str = "",
-    status: str = "",
-    sort: str = "",
-    lacks: str = "",
-    represented: OptionalBool = None,
-    awaits_registrar: OptionalBool = None,
-) -> MemberListFilters:
-    """Collect the member list's filters from the query string.
-
-    ``function`` is a position in the association, ``lacks`` a kind of missing data, and ``represented`` whether a
-    representative has all permissions.
-    """
-    return MemberListFilters(
-        as_of=as_of,
-        q=q.strip(),
-        sector=sector,
-        function=function,
-        status=status,
-        sort=sort,
-        lacks=lacks,
-        represented=represented,
-        awaits_registrar=awaits_registrar,
-    )
-
-
 @router.get("")
 async def member_list(
-    page: PublicPage,
-    filters: Annotated[MemberListFilters, Depends(_filters)],
-    cursor: str | None = None,
+    page: PublicPage, filters: MemberSearch, cursor: str | None = None
 ) -> Response:
     """Show the register. The growth chart is left out for staff, searches and the list of former members."""
     summary, members, former, positions, sectors = await asyncio.gather(

@@ -1,4 +1,4 @@
-"""Choosing a circular's recipients by function in the association, by sector, or from an earlier circular."""
+"""Choosing a circular's recipients by function in the association, by sector, from a search or from an earlier circular."""
 
 import csv
 import io
@@ -9,6 +9,7 @@ from typing import Any
 import httpx
 import pytest
 import pytest_asyncio
+from lxml import html
 
 from deploy.demo.member_list import invented_member_list
 from shared.kernel.actor import Role
@@ -29,6 +30,7 @@ FUNCTIONS = (
     *["监事"] * 3,
 )
 SUPERVISORS = slice(-3, None)
+DEBTORS = slice(4, 60)  # more than a page of the member list
 Units = list[dict[str, Any]]
 
 
@@ -38,8 +40,10 @@ async def units(suite: Suite) -> Units:
     registrar = PortalClient(suite, "registrar", Role.REGISTRAR).api
     header, *rows = csv.reader(io.StringIO(invented_member_list(len(FUNCTIONS)).decode()))
     file = io.StringIO()
-    lines = ([*row, function] for row, function in zip(rows, FUNCTIONS, strict=True))
-    csv.writer(file).writerows([[*header, "会内职务"], *lines])
+    dues = ["已缴"] * len(rows)
+    dues[DEBTORS] = ["欠费"] * len(dues[DEBTORS])
+    lines = ([*row, *extras] for row, *extras in zip(rows, FUNCTIONS, dues, strict=True))
+    csv.writer(file).writerows([[*header, "会内职务", "会费"], *lines])
     sent = {"content": file.getvalue().encode(), "headers": {"Content-Type": "text/csv"}}
     job = await registrar.post("/v1/imports?with_extras=true", expect=202, **sent)
 
@@ -104,6 +108,55 @@ async def test_a_sector_narrows_a_function(secretary: PortalClient, units: Units
     )
     expected = [unit for unit in council if unit["sectors"] == [sector]]
     assert sorted(draft["audience"]["members"]) == ids(expected) != ids(council)
+
+
+async def writing_links(reader: PortalClient, query: str) -> list[str]:
+    """Return the paths of the links “Write to these members” in a search of the members."""
+    page = html.fromstring(await reader.html(f"/members?{query}"))
+    links = page.xpath("//a[normalize-space()='Write to these members']/@href")
+    return [link.removeprefix("/en") for link in links]
+
+
+async def test_a_search_starts_a_circular_to_exactly_the_members_found(
+    secretary: PortalClient, units: Units
+) -> None:
+    (link,) = await writing_links(secretary, "q=欠费")
+
+    draft = await draft_of(secretary, await secretary.submit(link, TEXT))
+
+    assert sorted(draft["audience"]["members"]) == ids(units[DEBTORS])
+
+
+async def test_every_filter_of_the_search_narrows_the_recipients(
+    secretary: PortalClient, units: Units
+) -> None:
+    (link,) = await writing_links(secretary, "q=欠费&function=副会长")
+
+    draft = await draft_of(secretary, await secretary.submit(link, TEXT))
+
+    assert draft["audience"]["members"] == [units[4]["id"]]
+
+
+@pytest.mark.usefixtures("units")
+async def test_a_search_that_finds_nobody_any_more_does_not_write_to_all(
+    secretary: PortalClient,
+) -> None:
+    (link,) = await writing_links(secretary, "function=监事")
+
+    sent = await secretary.submit(f"{link}&q=欠费", TEXT)
+
+    assert (sent.status_code, HtmlForm(sent).invalid) == (422, {"recipients"})
+
+
+@pytest.mark.usefixtures("units")
+async def test_only_a_secretary_who_found_present_members_is_offered_to_write(
+    suite: Suite, secretary: PortalClient
+) -> None:
+    registrar = PortalClient(suite, "registrar", Role.REGISTRAR)
+
+    assert await writing_links(registrar, "q=欠费") == []
+    for query in ("", "q=查无此单位", "q=欠费&as_of=2026-01-01"):
+        assert await writing_links(secretary, query) == []
 
 
 @pytest.mark.parametrize(("kind", "field"), [("function", "functions"), ("members", "recipients")])

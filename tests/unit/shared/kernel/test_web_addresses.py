@@ -9,16 +9,17 @@ ADDRESS = "https://files.example/s/1AbCdEf?pwd=ab12"
 
 
 def links_in(text: str) -> list[str]:
-    """Return the targets of the links, after checking that each is its link's text and that no text has changed."""
+    """Return the texts of the links, after checking that each leads where it says and that no text has changed."""
     paragraph = html.fromstring(f"<p>{html_with_links(text)}</p>")
     assert paragraph.text_content() == text
     assert [(link.tag, link.get("href")) for link in paragraph] == [
-        ("a", link.text) for link in paragraph
+        ("a", f"http://{link.text}" if link.text.lower().startswith("www.") else link.text)
+        for link in paragraph
     ]
     return [link.text for link in paragraph]
 
 
-@pytest.mark.parametrize("address", [ADDRESS, "https://files.example"])
+@pytest.mark.parametrize("address", [ADDRESS, "https://files.example", "www.files.example"])
 @pytest.mark.parametrize(
     "text",
     [
@@ -57,6 +58,8 @@ def test_an_address_ends_before_chinese_text_and_closing_punctuation(
         "https://a.example/@office?to=a@b.example",
         "https://a.example?to=a@b.example",
         "https://a.example/go?to=https://b.example/x==",
+        "WWW.Files.Example:8080/a?b=1",
+        "https://www.a.example/go?to=www.b.example",
     ],
 )
 def test_a_whole_address_is_one_link(address: str) -> None:
@@ -64,8 +67,40 @@ def test_a_whole_address_is_one_link(address: str) -> None:
 
 
 @pytest.mark.parametrize("separator", [" ", "、", ",", ";"])
-def test_each_address_of_a_list_is_a_link(separator: str) -> None:
-    assert links_in(separator.join([ADDRESS, ADDRESS])) == [ADDRESS, ADDRESS]
+@pytest.mark.parametrize("address", [ADDRESS, "www.files.example/a"])
+def test_each_address_of_a_list_is_a_link(address: str, separator: str) -> None:
+    assert links_in(separator.join([address, address])) == [address, address]
+
+
+@pytest.mark.parametrize("start", ["https://files.example", "www.files.example"])
+@pytest.mark.parametrize("rest", ["/下载/表格.doc", "/a/表格.doc", "/?name=表格", ".中国/a"])
+def test_an_address_that_continues_in_chinese_stays_plain(start: str, rest: str) -> None:
+    assert links_in(f"见{start}{rest}") == []
+
+
+@pytest.mark.parametrize(
+    ("address", "rest"),
+    [
+        ("https://files.example/", "。请下载"),
+        ("https://files.example/?key=YQ==", "（密码）"),
+        ("https://files.example/a.pdf", ".请下载"),
+    ],
+)
+def test_chinese_punctuation_or_a_dot_after_the_path_ends_an_address(
+    address: str, rest: str
+) -> None:
+    assert links_in(address + rest) == [address]
+
+
+@pytest.mark.parametrize(
+    "piece",
+    ["www.", "www.a,", "www.a.b/(", "www.a.b@", "www-", "http://a", "http://a.b/[", "www.a.b/中"],
+)
+def test_a_megabyte_of_near_misses_is_searched(piece: str) -> None:
+    """A pattern that takes quadratic time would need hours for this."""
+    text = piece * (2**20 // len(piece))
+
+    assert html_with_links(f"{text} {ADDRESS}").endswith(f"{ADDRESS}</a>")
 
 
 @pytest.mark.parametrize(
@@ -86,7 +121,12 @@ def test_an_address_with_an_at_sign_before_its_host_stays_plain(text: str) -> No
     [
         "javascript:alert(1)",
         "ftp://files.example",
-        "www.files.example",
+        "ftp://www.files.example",
+        "files.example",
+        "www.example",
+        "awww.files.example",
+        "office@www.files.example",
+        "www.office.desk@files.example",
         "以https://开头",
         "https://www.例子.example",
         "https：//files.example",
