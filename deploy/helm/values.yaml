@@ -62,9 +62,10 @@ ingress:
     nginx.ingress.kubernetes.io/proxy-request-buffering: "off"
 
 backup:
-  # A cron schedule, such as "30 2 * * *". If empty, there is no CronJob.
-  schedule: ""
+  # A cron schedule. If empty, there is no CronJob.
+  schedule: "30 2 * * *"
   timeZone: Asia/Shanghai
+  # Older backups on the volume are deleted, also those made by hand. The newest three always stay.
   keepDays: 30
   volume: {size: 20Gi, storageClass: ""}
 

@@ -189,6 +189,16 @@ def test_no_service_starts_before_the_restore():
     assert hook == "pre-install,pre-upgrade"
 
 
+def test_the_default_is_a_backup_every_night():
+    schedule = rendered("ingress.enabled=false")["CronJob", "backup"]["spec"]["schedule"]
+
+    assert schedule == "30 2 * * *"
+
+
+def test_an_empty_schedule_switches_backups_off():
+    assert ("CronJob", "backup") not in rendered("backup.schedule=")
+
+
 def test_volumes_survive_an_uninstall_and_another_provider_needs_none():
     for name in ("backups", "sign-in"):
         claim = rendered()["PersistentVolumeClaim", name]
