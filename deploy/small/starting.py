@@ -152,6 +152,7 @@ def _install(current_settings: Mapping[str, str]) -> None:
     }
     templates = {UNITS / unit.name: unit for unit in (HERE / "units").iterdir()}
     templates[UNITS / "caddy.service.d" / "gongyue.conf"] = HERE / "caddy.conf"
+    templates[UNITS / "postgresql@.service.d" / "gongyue.conf"] = HERE / "postgresql-unit.conf"
     templates[CADDYFILE] = HERE / "Caddyfile"
     for file, template in templates.items():
         file.parent.mkdir(exist_ok=True)
