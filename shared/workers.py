@@ -37,12 +37,14 @@ class Worker:
     """A background worker, which can run in several processes at once.
 
     ``run`` works until it is cancelled, and then finishes its current work. ``is_optional`` means that it depends on an
-    outside party, so that its failures are only information for the operator.
+    outside party, so that its failures are only information for the operator. ``runs_on_standby`` means that it neither
+    sends nor decides anything, so that a server that may have been replaced still runs it.
     """
 
     name: str
     run: Callable[[Database], Coroutine[None, None, None]]
     is_optional: bool = False
+    runs_on_standby: bool = False
 
 
 class FailureTracker:
@@ -136,15 +138,17 @@ class Supervisor:
             if tracker.is_persistent
         ]
 
-    def start(self, name: str, run: Run, *, is_optional: bool = False) -> None:
-        """Start a background task, and restart it whenever it ends."""
+    def start(self, name: str, run: Run, *, is_optional: bool = False) -> asyncio.Task[None]:
+        """Start a background task, and restart it whenever it ends, until the returned task is cancelled."""
         if is_optional:
             self._optional.add(name)
 
         self._count(name, 0)
         tracker = FailureTracker(name, self._count)
         self._trackers.append(tracker)
-        self._tasks.append(asyncio.create_task(self._run(run, tracker), name=name))
+        task = asyncio.create_task(self._run(run, tracker), name=name)
+        self._tasks.append(task)
+        return task
 
     async def _run(self, run: Run, tracker: FailureTracker) -> None:
         if self.may_start:

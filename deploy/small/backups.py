@@ -20,7 +20,7 @@ from deploy.backups.backup_file import MIN_BACKUPS_RETAINED
 from deploy.backups.deletion_list import DELETION_LIST_NAME, add, lines_in
 from deploy.backups.sign_in import pack
 from deploy.files import format_env
-from deploy.small import deletions, folders, settings
+from deploy.small import deletions, folders, settings, standby
 from deploy.small.sftp_folder import SftpFolder
 from deploy.small.system import BACKUPS, KEYS, RELEASE, Stop, run
 
@@ -96,6 +96,10 @@ def send(file: Path) -> SftpFolder:
             "Backups are stored only on this server and would be lost with it. Run: sudo gongyue-server change backups",
         )
 
+    # After a reboot, the missed nightly backup can run before the service has found that it is replaced.
+    standby.require_off()
+    standby.require_own_address(settings.read()["GONGYUE_PUBLIC_URL"])
+
     remote_sizes = sftp_folder.sizes()
     unfinished = [name for name in remote_sizes if name.endswith(f"-{server_mark()}.zip.age.part")]
     expired = outdated(remote_sizes, managed_marks(), REMOTE_RETENTION_DAYS)
@@ -130,6 +134,11 @@ def server_mark() -> str:
     """Return this server's mark: a short hash of its id, used as the suffix of its backup file names."""
     server_id = settings.read(settings.SERVER_ENV_FILE)["SERVER_ID"]
     return hashlib.sha256(server_id.encode()).hexdigest()[:6]
+
+
+def is_own(name: str) -> bool:
+    """Check whether the backup file ``name`` has this server's mark. The keys cannot tell, because a restore copies them."""
+    return re.search(rf"-{server_mark()}\b", name) is not None
 
 
 def managed_marks() -> set[str]:

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from deploy.small import backups, folders, releases, settings
+from deploy.small import backups, folders, releases, settings, standby
 from deploy.small.system import (
     BACKUPS,
     LOCAL_URL,
@@ -22,6 +22,7 @@ HOUR = 3600
 BACKUP_HOURS = 24
 FREE_BYTES = 2**30
 
+_OVERDUE_TASKS = "✗ background parts"
 _RESTART = (
     "请运行 sudo systemctl restart gongyue，十分钟后再运行 sudo gongyue-server check。如仍有问题，请将本消息转给技术支持人员。",
     "Run sudo systemctl restart gongyue, and ten minutes later sudo gongyue-server check."
@@ -68,7 +69,7 @@ def find_problems() -> list[Stop]:
     current_settings = settings.read()
     problems = [
         *check_settings(settings.SUITE_ENV_FILE),
-        *_check_backups(),
+        *([standby.explanation()] if standby.is_on() else _check_backups()),
         *_check_upgrades(),
         *_check_disk(),
     ]
@@ -192,8 +193,17 @@ def check_suite(current_settings: Mapping[str, str]) -> Iterator[Stop]:
         settings=current_settings,
     )
     if result.returncode:
-        failed_lines = [line for line in result.stdout.splitlines() if not line.startswith("✓")]
-        yield with_advice("\n".join(failed_lines) or result.stderr)
+        yield from problems_in(result.stdout, result.stderr)
+
+
+def problems_in(output: str, errors: str) -> Iterator[Stop]:
+    """Yield the problem for a failed ``gongyue check``, unless the standby explains all its findings."""
+    lines = [line for line in output.splitlines() if not line.startswith("✓")]
+    if standby.is_on() and any(line.startswith(_OVERDUE_TASKS) for line in lines):
+        lines = [line for line in lines if not line.startswith(_OVERDUE_TASKS)]
+        if not any(line.startswith("✗") for line in lines):
+            return
+    yield with_advice("\n".join(lines) or errors)
 
 
 def with_advice(findings: str) -> Stop:

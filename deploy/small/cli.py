@@ -22,7 +22,9 @@ from deploy.small import (
     releases,
     restoring,
     settings,
+    standby,
     starting,
+    taking_over,
 )
 from deploy.small.officers import load_officers
 from deploy.small.settings import SERVER_ENV_FILE, SUITE_ENV_FILE
@@ -159,6 +161,14 @@ def restore(
     flags = {"--other-keys": other_keys, "--nothing-lost": nothing_lost}
     restoring.restore(file, env, sign_in, [flag for flag, is_set in flags.items() if is_set])
     say("已恢复。", "The backup has been restored.")
+    if standby.is_on():
+        show(f"\n{standby.explanation()}")
+
+
+@app.command()
+def take_over() -> None:
+    """结束待命，由本服务器接管。 End the standby: let this server send notices, run deadlines and upload backups."""
+    taking_over.take_over()
 
 
 @app.command()

@@ -6,7 +6,7 @@ import sys
 from contextlib import suppress
 from pathlib import Path
 
-from deploy.small import answers, backups, databases, folders, releases, restoring
+from deploy.small import answers, backups, databases, folders, releases, restoring, standby
 from deploy.small.databases import NEW, REPLACED, UNMIGRATED
 from deploy.small.folders import ABANDONED, COMMAND, CURRENT, name_of
 from deploy.small.prompts import ask
@@ -22,6 +22,8 @@ def go_back(*, is_confirmed: bool) -> Path:
     previous = folders.previous_release()
     if previous is None:
         raise Stop("本服务器上没有更早的版本。", "This server has no earlier release.")
+
+    standby.require_off()  # an earlier release may not know the standby
 
     backup = None
     if not databases.have_schema_of(previous):

@@ -37,10 +37,15 @@ def operators(settings: Mapping[str, str], rows: Rows = ()) -> list[str]:
     ]
 
 
-def notify_operators(settings: Mapping[str, str], subject: str, text: str) -> None:
-    """Send an e-mail to each operator. If any delivery fails, raise ``Stop`` after trying all of them."""
+def notify_operators(
+    settings: Mapping[str, str], subject: str, text: str, rows: Rows | None = None
+) -> None:
+    """Send an e-mail to each operator. If any delivery fails, raise ``Stop`` after trying all of them.
+
+    Only root can leave out ``rows``, the rows of the ``officers`` table.
+    """
     errors = []
-    for address in operators(settings, load_officers()):
+    for address in operators(settings, load_officers() if rows is None else rows):
         try:
             send(settings, address, subject, text)
         except Stop as error:

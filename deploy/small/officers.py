@@ -14,6 +14,7 @@ from shared.kernel.actor import Role, Subject
 from shared.kernel.officer import Officer, RolesByAddress
 
 OFFICERS_CACHE = SUITE_ENV_FILE.with_name("officers.json")
+OFFICERS_QUERY = "SELECT CAST(coalesce(json_agg(officers ORDER BY id), '[]') AS text) FROM officers"
 _PSQL_TIMEOUTS = {"PGCONNECT_TIMEOUT": "5", "PGOPTIONS": "-c statement_timeout=5s"}
 
 Rows = Sequence[Mapping[str, Any]]
@@ -31,7 +32,7 @@ def load_officers() -> Rows:
             "--dbname",
             database_of("membership"),
             "--command",
-            "SELECT coalesce(json_agg(officers ORDER BY id), '[]') FROM officers",
+            OFFICERS_QUERY,
             account=ADMINISTRATOR,
             settings=_PSQL_TIMEOUTS,
         )

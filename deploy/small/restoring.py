@@ -3,6 +3,7 @@
 import shutil
 import tarfile
 from collections.abc import Mapping
+from contextlib import nullcontext
 from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -14,7 +15,7 @@ from deploy.backups.backup_file import REVISIONS, BackupFile
 from deploy.backups.deletion_list import DELETION_LIST_NAME
 from deploy.backups.sign_in import unpack
 from deploy.files import parse_env
-from deploy.small import answers, backups, databases, deletions, settings, starting
+from deploy.small import answers, backups, databases, deletions, settings, standby, starting
 from deploy.small.databases import NEW, REPLACED, UNMIGRATED
 from deploy.small.prompts import ask
 from deploy.small.sftp_folder import SftpFolder
@@ -69,6 +70,7 @@ def restore(file: Path | None, env: Path | None, sign_in: Path | None, options: 
                 saved_settings,
                 _key_files(sign_in_archive),
                 options,
+                is_own=backups.is_own(backup_name),
             )
             # From now on, this server also deletes the expired backups of the server that made this backup.
             backups.adopt_backups(backup_name)
@@ -76,7 +78,12 @@ def restore(file: Path | None, env: Path | None, sign_in: Path | None, options: 
 
 
 def _replace_data(
-    backup: Path, saved_settings: Mapping[str, str], keys: Mapping[Path, bytes], options: list[str]
+    backup: Path,
+    saved_settings: Mapping[str, str],
+    keys: Mapping[Path, bytes],
+    options: list[str],
+    *,
+    is_own: bool,
 ) -> None:
     """Restore into new databases while Gongyue keeps running, then swap them in by renaming them in one transaction."""
     current_settings = settings.read()
@@ -100,7 +107,8 @@ def _replace_data(
 
         run("systemctl", "stop", "gongyue")
         try:
-            databases.swap(incoming=NEW, outgoing=REPLACED)
+            with nullcontext() if is_own else standby.entering():
+                databases.swap(incoming=NEW, outgoing=REPLACED)
             if is_other_installation:
                 _write_keys(keys)
                 settings.write(new_settings)  # last, so that a retry installs the keys again
@@ -196,8 +204,7 @@ def _choose_backup(sizes: Mapping[str, int]) -> str:
         raise Stop("没有找到备份。", "No backup was found.")
     names = {str(number): name for number, name in enumerate(sizes, 1)}
     for number, name in names.items():
-        is_own = f"-{backups.server_mark()}." in name
-        origin = "本服务器 this server" if is_own else "另一台服务器 another server"
+        origin = "本服务器 this server" if backups.is_own(name) else "另一台服务器 another server"
         show(f"{number:>3}  {name}  {decimal(sizes[name])}  {origin}")
 
     def read(typed: str) -> str:

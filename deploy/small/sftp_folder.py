@@ -14,6 +14,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING, Self, TypeVar
 
+from deploy.small import standby
 from deploy.small.system import Stop
 
 if TYPE_CHECKING:
@@ -27,7 +28,8 @@ Result = TypeVar("Result")
 class SftpFolder:
     """A backup folder on an SFTP server, with the credentials to access it.
 
-    The password is sent only to a server that has ``host_key``. All operations raise ``Stop`` on failure.
+    The password is sent only to a server that has ``host_key``. All operations raise ``Stop`` on failure. On
+    standby, so do all that would change the folder.
     """
 
     host: str
@@ -67,6 +69,7 @@ class SftpFolder:
                 raise asyncssh.SFTPFailure("the uploaded file has the wrong size")
             await sftp.rename(draft, file.name)
 
+        standby.require_off()
         size = file.stat().st_size
         self._run_connected(upload)
 
@@ -81,10 +84,15 @@ class SftpFolder:
             for name in names:
                 await sftp.remove(name)
 
+        standby.require_off()
         self._run_connected(remove_all)
 
     def verify_access(self) -> None:
-        """Test the SFTP account by uploading, listing, downloading and deleting a small file."""
+        """Test the SFTP account by uploading, listing, downloading and deleting a small file. On standby, only list."""
+        if standby.is_on():
+            self.sizes()
+            return
+
         with TemporaryDirectory() as folder:
             trial = Path(folder, f"trial-{secrets.token_hex(4)}")
             copy = Path(folder, "copy")
@@ -128,7 +136,7 @@ class SftpFolder:
                 connection.start_sftp_client(path_errors="surrogateescape") as sftp,
             ):
                 folder = await _literal_or_home_path(sftp, self.folder)
-                if not await sftp.isdir(folder):
+                if not await sftp.isdir(folder) and not standby.is_on():
                     await sftp.makedirs(folder)
                 await sftp.chdir(folder)
                 return await job(sftp)

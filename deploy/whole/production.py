@@ -2,9 +2,12 @@
 
 import asyncio
 import sys
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import aclosing
 from pathlib import Path
+
+from fastapi import FastAPI
+from starlette.types import ASGIApp
 
 from deploy.service_definitions import services
 from deploy.whole.assembly import SingleProcessSuite
@@ -26,8 +29,13 @@ log = logs.get_logger(__name__)
 PAUSE_SECONDS = 1
 ATTEMPTS_PER_LOG_LINE = 30
 
+Guard = Callable[[ASGIApp, Sequence[FastAPI]], ASGIApp]
+"""Wraps the whole app, given the apps of its services."""
 
-def run(key_file: Path, host: str, port: int, closed_while: Path | None) -> None:
+
+def run(
+    key_file: Path, host: str, port: int, closed_while: Path | None, guard: Guard | None
+) -> None:
     """Run all services until SIGTERM. The site stays closed while the file ``closed_while`` exists.
 
     Exit with a one-line error message if a setting or a database is not fit for production.
@@ -53,6 +61,8 @@ def run(key_file: Path, host: str, port: int, closed_while: Path | None) -> None
         app = single_process.build_app()
         if closed_while and closed_while.exists():
             app = ClosedSite(app, single_process.apps, closed_while)
+        if guard:
+            app = guard(app, single_process.apps)
         web_server = server(app, host=host, port=port)
 
     async def serve() -> None:

@@ -20,4 +20,4 @@ def officer_sync_worker(suite: SuiteSettings) -> Worker:
             await sync_officers_from_settings(tx, configured_officers, suite.trusted_issuer)
         await asyncio.Event().wait()
 
-    return Worker("officers of the settings", run)
+    return Worker("officers of the settings", run, runs_on_standby=True)

@@ -1,5 +1,6 @@
 """What the HTTP layer needs to know about a service."""
 
+import asyncio
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -89,3 +90,7 @@ class BackgroundStatus(Protocol):
     @property
     def lacks_consumer(self) -> bool: ...
     def hold_until(self, may_start: Callable[[], Awaitable[None]]) -> None: ...
+
+    def hold_actions_until(self, may_act: asyncio.Event) -> None: ...
+
+    def stop_actions(self) -> None: ...

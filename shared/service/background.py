@@ -1,5 +1,6 @@
 """Runs the background parts of a service: consumer, timers, outbox relay and workers."""
 
+import asyncio
 from collections.abc import Awaitable, Callable
 from enum import StrEnum
 from functools import partial
@@ -16,7 +17,7 @@ from shared.messaging.relay import Relay
 from shared.messaging.unknown_events import UnknownEvents
 from shared.service.declaration import Service
 from shared.timers import run_timer
-from shared.workers import Supervisor
+from shared.workers import Run, Supervisor
 
 
 class ServicePart(StrEnum):
@@ -62,6 +63,8 @@ class BackgroundRunner:
         self._parts = parts
         self._relay_test_hook = reached
         self._supervisor = Supervisor(metrics.part_failures)
+        self._may_act: asyncio.Event | None = None
+        self._actions: list[asyncio.Task[None]] = []
 
     @property
     def failing(self) -> list[str]:
@@ -82,6 +85,24 @@ class BackgroundRunner:
     def hold_until(self, may_start: Callable[[], Awaitable[None]]) -> None:
         """Let all background tasks wait for ``may_start``. Call this before they are started."""
         self._supervisor.may_start = may_start
+
+    def hold_actions_until(self, may_act: asyncio.Event) -> None:
+        """Let the timers and workers, which run deadlines and send messages, wait. Call this before they are started."""
+        self._may_act = may_act
+
+    def stop_actions(self) -> None:
+        """Stop the timers and workers for good. Events are still handled."""
+        for task in self._actions:
+            task.cancel()
+
+    def _start_action(self, name: str, run: Run, *, is_optional: bool = False) -> None:
+        async def run_when_allowed() -> None:
+            if self._may_act:
+                await self._may_act.wait()
+            await run()
+
+        task = self._supervisor.start(name, run_when_allowed, is_optional=is_optional)
+        self._actions.append(task)
 
     def _working_parts(self) -> list[str]:
         """Return the background parts for which this process sends heartbeats."""
@@ -113,7 +134,7 @@ class BackgroundRunner:
 
         if ServicePart.TIMERS in parts:
             for timer in self._service.all_timers():
-                start(f"timer {timer.name}", partial(run_timer, timer, self._database))
+                self._start_action(f"timer {timer.name}", partial(run_timer, timer, self._database))
 
         if ServicePart.RELAY in parts:
             relay = Relay(
@@ -130,7 +151,8 @@ class BackgroundRunner:
         if ServicePart.WORKERS in parts:
             for worker in self._service.workers:
                 run = partial(worker.run, self._database)
-                start(worker.name, run, is_optional=worker.is_optional)
+                start_worker = start if worker.runs_on_standby else self._start_action
+                start_worker(worker.name, run, is_optional=worker.is_optional)
 
         self._start_wakeups()
         return self

@@ -13,6 +13,7 @@ from pyotp import TOTP
 
 from deploy.demo.caller import Caller, if_match
 from deploy.demo.member_list import invented_member_list
+from deploy.small import server_id
 from tests.architecture.source_code import ROOT
 from tests.e2e.small.backup_sources import CSV, backup_of_release, container_deployment_backup
 from tests.e2e.small.office import (
@@ -73,6 +74,7 @@ async def test_every_command_of_the_manual_does_what_the_manual_says(
             await assert_a_missed_backup_is_reported_until_one_succeeds(office, place)
             saved = copy_latest_backup(office, tmp_path)
             await assert_caddy_restarts_if_killed_and_is_reported_if_stopped(office)
+            await assert_postgresql_is_restarted_until_it_can_start(office)
             await assert_an_unencrypted_or_damaged_backup_is_refused(
                 office, place, saved.read_bytes()
             )
@@ -89,17 +91,24 @@ async def test_every_command_of_the_manual_does_what_the_manual_says(
             await assert_a_backup_of_an_early_release_can_be_restored(office, tmp_path)
             await assert_the_nightly_upgrade_skips_a_release_that_was_rolled_back(office)
 
+            remote_files = file_sizes(place)
             await assert_a_lost_server_is_restored_from_its_remote_backup(
                 office, sheet, register, app
             )
+            await assert_the_restored_server_waits_until_it_takes_over(office, place, remote_files)
             await assert_a_move_from_containers_keeps_the_register(
                 office, await container_deployment_backup(saved, postgres), register
             )
+            await assert_a_server_that_finds_another_at_its_address_goes_on_standby(office)
             assert untried & office.untried == set(), "documented commands that were never run"
 
 
 def membership_psql_command(sql: str) -> str:
     return f"sudo -u postgres -i psql -At gongyue_membership -c {quote(sql)}"
+
+
+def file_sizes(place: SftpServer) -> dict[str, int]:
+    return {file.name: file.stat().st_size for file in place.files.glob("gongyue/*")}
 
 
 def copy_latest_backup(office: ServerOperator, folder: Path) -> Path:
@@ -274,6 +283,21 @@ async def assert_caddy_restarts_if_killed_and_is_reported_if_stopped(
     await office.wait_until_ready()
 
 
+async def assert_postgresql_is_restarted_until_it_can_start(office: ServerOperator) -> None:
+    """As on a full disk, PostgreSQL exits and then fails to start. Here, it refuses a folder that everyone can write."""
+    (version,) = (await office.run("ls /etc/postgresql")).split()
+    unit, folder = f"postgresql@{version}-main", f"/var/lib/postgresql/{version}/main"
+
+    async def has_failed_to_start() -> bool:
+        await asyncio.sleep(1)
+        return int(await office.run(f"systemctl show --value --property NRestarts {unit}")) > 1
+
+    await office.run(f"sudo chmod 777 {folder} && sudo systemctl kill --signal QUIT {unit}")
+    await eventually(has_failed_to_start, within=120)
+    await office.run(f"sudo chmod 700 {folder}")
+    await office.wait_until_ready()
+
+
 async def assert_an_unencrypted_or_damaged_backup_is_refused(
     office: ServerOperator, place: SftpServer, plain: bytes
 ) -> None:
@@ -308,9 +332,10 @@ async def assert_a_restore_works_after_the_failed_upgrade(office: ServerOperator
     # The restore on the second server must repeat this deletion.
     await office.run(membership_psql_command(A_DELETION))
     await office.run_documented("server backup")
-    await office.run_documented(
+    screen = await office.run_documented(
         "server restore", [("Which one", lambda s: backup_numbers(s, "this")[-1]), CONFIRM]
     )
+    assert "on standby" not in screen
     assert (await office.running_release(), (await office.register_state())[0]) == (
         "today",
         MEMBERS,
@@ -373,9 +398,24 @@ async def assert_a_lost_server_is_restored_from_its_remote_backup(
     await office.wait_until_ready()
     officer, _ = await office.sign_in(LI, app)
     assert [c["title"]["zh"] for c in await officer.list_all("/v1/circulars")] == ["年度会议"]
-    assert "一切正常" in await office.run_documented("server check")
+
+
+async def assert_the_restored_server_waits_until_it_takes_over(
+    office: ServerOperator, place: SftpServer, remote_files: dict[str, int]
+) -> None:
+    assert "on_standby" in await office.run("sudo journalctl --unit gongyue --output cat")
+    assert "on standby" in await office.run_documented("server backup", status=1)
+    await office.run(MORNING, status=1)
+    assert "sudo gongyue-server take-over" in office.mails.to(LI)[-1].get_content()
+    await office.run_documented("take-over", [("Go on?", "no")], status=1)
+    assert file_sizes(place) == remote_files
+
+    assert "has taken over" in await office.run_documented("take-over", [CONFIRM])
+
+    assert any(name.endswith(".zip.age") for name in file_sizes(place).keys() - remote_files)
     await office.run(f"sudo gongyue-server new-phone {LI}")
     await office.sign_in(LI)
+    assert "一切正常" in await office.run_documented("server check")
 
 
 async def assert_a_move_from_containers_keeps_the_register(
@@ -385,5 +425,25 @@ async def assert_a_move_from_containers_keeps_the_register(
     (command,) = re.findall(r"^sudo gongyue-server restore .*$", manual, re.MULTILINE)
     for name in ("backup.zip", ".env", "sign-in.tar"):
         office.server.write_file(f"/home/office/{name}", (folder / name).read_bytes())
-    await office.run(command, [CONFIRM])
+    assert "on standby" in await office.run(command, [CONFIRM])
+    await office.run_documented("take-over", [CONFIRM])
     assert await office.register_state() == register
+
+
+async def assert_a_server_that_finds_another_at_its_address_goes_on_standby(
+    office: ServerOperator,
+) -> None:
+    """Caddy answers with another id, as if the host name pointed elsewhere."""
+
+    async def is_reported() -> bool:
+        return any("found another server" in email["Subject"] for email in office.mails.to(LI))
+
+    header = f"header {server_id.PATH} {server_id.HEADER} {server_id.new_server_id()}"
+    office.server.write_file(
+        "/etc/caddy/gongyue/other", f"{header}\nrespond {server_id.PATH} 204\n"
+    )
+    await office.run("sudo systemctl reload caddy && sudo systemctl restart gongyue")
+
+    await eventually(is_reported, within=300)
+    assert "on standby" in await office.run_documented("server check", status=1)
+    assert "leads to another server" in await office.run_documented("take-over", status=1)

@@ -35,6 +35,7 @@ class SmallServer:
         self.key_file = folder / "keys" / "issuer.json"
         self.signer = Signer(self.key_file, issuer=OWN_ISSUER)
         self.process: subprocess.Popen[bytes] | None = None
+        self.options: list[str] = []
         self.settings = {
             "GONGYUE_ENVIRONMENT": "production",
             "GONGYUE_PUBLIC_URL": PUBLIC_URL,
@@ -62,7 +63,7 @@ class SmallServer:
 
     def start(self, **settings: str) -> None:
         """Start the server process without waiting until it is ready."""
-        options = ["--port", str(self.port), "--key-file", str(self.key_file)]
+        options = ["--port", str(self.port), "--key-file", str(self.key_file), *self.options]
         with self.log.open("ab") as log:
             self.process = subprocess.Popen(
                 [*COMMAND, "serve", *options],

@@ -3,15 +3,12 @@
 import asyncio
 import json
 import os
-from collections.abc import AsyncIterator
 from dataclasses import replace
 from datetime import date, timedelta
-from functools import partial
 from pathlib import Path
 from shutil import copyfile
 from zipfile import ZipFile, ZipInfo
 
-import asyncssh
 import pytest
 from typer.testing import CliRunner
 
@@ -22,6 +19,7 @@ from deploy.small import deletions
 from deploy.small.sftp_folder import SftpFolder
 from deploy.small.system import Stop
 from shared.kernel.ids import new_id
+from tests.support.deployment.offsite_storage import offsite_storage
 from tests.support.deployment.restoring import (
     BACKUP_FILE,
     COUNT_TABLES,
@@ -34,7 +32,7 @@ from tests.support.deployment.sql import execute_blocking, query_int
 
 pytestmark = pytest.mark.slow
 
-__all__ = ["empty_databases", "populated_databases"]
+__all__ = ["empty_databases", "offsite_storage", "populated_databases"]
 
 EMPTIED = "SELECT count(*) FROM particulars WHERE contact_email = ''"
 
@@ -224,24 +222,6 @@ def test_only_old_backups_are_deleted_and_only_after_a_successful_backup(tmp_pat
     assert (tmp_path / "old.zip").exists()
     gongyue("backup", tmp_path / "new.zip", "--keep-days", 30)
     assert {file.stem for file in tmp_path.iterdir()} == {"first", "new", "young", "photos"}
-
-
-class _NoAuthServer(asyncssh.SSHServer):
-    def begin_auth(self, username: str) -> bool:
-        return False
-
-
-@pytest.fixture
-async def offsite_storage(tmp_path: Path) -> AsyncIterator[SftpFolder]:
-    """Off-site storage on an SFTP server whose root is the folder ``away``."""
-    key = asyncssh.generate_private_key("ssh-ed25519")
-    (tmp_path / "away").mkdir()
-    files = partial(asyncssh.SFTPServer, chroot=bytes(tmp_path / "away"))
-    async with asyncssh.listen(
-        "127.0.0.1", 0, server_factory=_NoAuthServer, server_host_keys=[key], sftp_factory=files
-    ) as server:
-        port, public = str(server.get_port()), key.export_public_key().decode()
-        yield SftpFolder("127.0.0.1", port, public, "keeper", "secret", "/")
 
 
 async def test_new_server_collects_the_deletion_lists_of_previous_servers(
