@@ -23,10 +23,14 @@ class Series:
     failures: list[str]
 
 
+def _seed_file(folder: Path, seed: int) -> Path:
+    folder.mkdir(parents=True, exist_ok=True)
+    return folder / f"seed-{seed}.txt"
+
+
 async def run_walk(stack: Stack, seed: int, length: int, folder: Path) -> Walk:
     """Run one walk. Its file in ``folder`` is written first, and stays unless the walk ends without a violation."""
-    folder.mkdir(parents=True, exist_ok=True)
-    file = folder / f"seed-{seed}.txt"
+    file = _seed_file(folder, seed)
     file.write_text("The walk has not finished.\n", "utf-8")
 
     walk = Walk(stack)
