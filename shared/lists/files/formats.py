@@ -3,6 +3,7 @@
 from collections.abc import Callable
 
 from shared.isolation import Busy, LimitExceeded, ParserFailed, ParserLimits, run_isolated
+from shared.kernel import file_types
 from shared.lists.cells import Sheet
 from shared.lists.csv_files import csv_sheet
 from shared.lists.files.grid import Grid
@@ -15,8 +16,8 @@ from shared.lists.limits import (
 )
 
 CSV = "text/csv"
-XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
-XLS = "application/vnd.ms-excel"
+XLSX = file_types.XLSX.media_type
+XLS = file_types.XLS.media_type
 ODS = "application/vnd.oasis.opendocument.spreadsheet"
 
 PARSER_SECONDS = 120
@@ -24,9 +25,9 @@ PARSER_SECONDS = 120
 
 def media_type_of(file: bytes) -> str:
     """Return the media type of a list file. Any file that is not a workbook counts as CSV."""
-    if file.startswith(b"\xd0\xcf\x11\xe0"):
+    if file_types.OLD_OFFICE.matches(file):
         return XLS
-    if not file.startswith(b"PK\x03\x04"):
+    if not file_types.ZIP.matches(file):
         return CSV
 
     # OpenDocument puts its media type first, but not every program follows that rule.

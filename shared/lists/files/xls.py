@@ -5,6 +5,7 @@ from typing import Any
 
 import xlrd
 
+from shared.kernel.file_types import ENCRYPTED_OFFICE
 from shared.lists.cells import Cell, Cells, Formatted, NotText, displayed
 from shared.lists.files.grid import (
     HEADER_LINES,
@@ -28,8 +29,6 @@ from shared.lists.limits import (
 )
 from shared.lists.number_formats import CHINESE_DATE_FORMATS
 
-_ENCRYPTED_XLSX = "EncryptedPackage".encode("utf-16-le")
-"""The name of the stream that holds an XLSX workbook with a password. Such a file has the signature of .xls."""
 _TWIPS_PER_POINT = 20
 _BLANK = (xlrd.XL_CELL_EMPTY, xlrd.XL_CELL_BLANK)
 
@@ -55,7 +54,8 @@ def parse_xls(data: bytes) -> list[Grid] | str:
     except MemoryError:
         return TOO_LARGE_FOR_FORMAT
     except Exception as error:  # A damaged file can make xlrd raise any exception.
-        return PROTECTED if "encrypted" in str(error) or _ENCRYPTED_XLSX in data else DAMAGED
+        is_protected = "encrypted" in str(error) or ENCRYPTED_OFFICE.matches(data)
+        return PROTECTED if is_protected else DAMAGED
 
 
 def _grid(book: Any, sheet: Any, budget: CellBudget) -> Grid:

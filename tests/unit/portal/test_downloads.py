@@ -16,8 +16,7 @@ from services.portal.views.downloads.columns import (
     REGISTER_HEADINGS,
     SHEETS,
 )
-from services.portal.views.downloads.file_names import OLD_OFFICE, with_extension
-from services.portal.views.downloads.media_types import media_type_of
+from services.portal.views.downloads.file_names import media_type_of, with_extension
 from shared.http.responses.files import BYTES, download_headers
 from tests.support.pages.portal_app import portal_browser
 from tests.support.postgres import ZONE
@@ -39,6 +38,7 @@ def archive(part: str) -> bytes:
         ("a.jpeg", b"\xff\xd8\xff\xe0", "a.jpeg"),
         ("合同 v1.2", archive("word/document.xml"), "合同 v1.2.docx"),
         ("合同.wps", archive("word/document.xml"), "合同.wps"),
+        ("photo.dng", b"II*\0", "photo.dng"),
         ("材料", archive("a.txt"), "材料.zip"),
         ("记录", "会议\r\n".encode("gb18030"), "记录.txt"),
         ("unknown", b"\x00\x01", "unknown"),
@@ -50,7 +50,7 @@ def test_a_document_is_saved_with_its_extension(title: str, content: bytes, name
 
 
 def old_office_file(stream: str) -> bytes:
-    return OLD_OFFICE + bytes(8) + stream.encode("utf-16-le")
+    return b"\xd0\xcf\x11\xe0" + bytes(8) + stream.encode("utf-16-le")
 
 
 OFFICE = "application/vnd.openxmlformats-officedocument"
@@ -81,6 +81,13 @@ def test_a_type_is_named_only_if_the_content_agrees_with_the_name(name: str) -> 
 
     assert media_type_of(name, content) == media_type
     assert {media_type_of(name, other) for other in [*others, b"", b"<html>" + content]} == {BYTES}
+
+
+@pytest.mark.parametrize("name", TYPED_FILES)
+def test_a_title_without_an_extension_gets_one_that_fits_the_type(name: str) -> None:
+    content, media_type = TYPED_FILES[name]
+
+    assert media_type_of(with_extension("营业执照", content), content) == media_type
 
 
 @pytest.mark.parametrize(

@@ -7,6 +7,7 @@ from typing import Literal
 
 from services.amendments.convention.domain.labels import parse_labels
 from services.amendments.text_import.domain.marks import LEFT_OUT, is_sentence
+from shared.kernel.file_types import ENCRYPTED_OFFICE, OLD_OFFICE, PDF, PICTURES, ZIP, file_type_of
 from shared.kernel.text import Text, clean_text
 
 MAX_IMPORT_LENGTH = 300_000
@@ -81,7 +82,6 @@ WARNINGS: Mapping[str, Text] = {
     ),
 }
 
-_PICTURES = (b"\xff\xd8\xff", b"\x89PNG", b"GIF8", b"II*\0", b"MM\0*", b"BM", b"RIFF")
 _TITLE = re.compile(
     r"(?i)(?:公[约約]|章程|[规規][范範则則]|[准準守][则則]|承[诺諾][书書]|[协協][议議][书書]?)》?(?:[（(].{1,12}[)）])?$"
     r"|\b(?:convention|code|charter|by-?laws|pledge)\b"
@@ -127,10 +127,10 @@ def extraction_of(
 
 def format_of(data: bytes) -> Literal["zip", "pdf"] | ExtractionFailure:
     """Recognize a file by its content, because files are often renamed."""
-    if data.startswith(b"PK"):
+    if ZIP.matches(data):
         return "zip"
-    if data.startswith(b"\xd0\xcf\x11\xe0"):  # Word also uses its old container for encrypted files
-        return "password" if "EncryptedPackage".encode("utf-16-le") in data else "old_word_file"
-    if b"%PDF-" in data[:1024]:
+    if OLD_OFFICE.matches(data):
+        return "password" if ENCRYPTED_OFFICE.matches(data) else "old_word_file"
+    if re.search(PDF.signature, data[:1024]):
         return "pdf"
-    return "picture" if data.startswith(_PICTURES) or data[4:8] == b"ftyp" else "other_format"
+    return "picture" if file_type_of(data, among=PICTURES) else "other_format"

@@ -8,8 +8,7 @@ import httpx
 from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
-from services.portal.views.downloads.file_names import with_extension
-from services.portal.views.downloads.media_types import media_type_of
+from services.portal.views.downloads.file_names import media_type_of, with_extension
 from services.portal.web.page import PublicPage
 from shared.http.responses.files import BYTES, download_headers
 from shared.http.responses.spreadsheet import CSV, XLSX
