@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import date
 
+from shared.kernel.chinese_numerals import with_arabic_numerals
 from shared.kernel.text import shortened
 
 MAX_WATCHED_LINES = 120
@@ -15,7 +16,6 @@ MAX_WATCHED_LINE_LENGTH = 300
 LAST_YEAR = 2199
 
 _ONES = "一二三四五六七八九"
-_DIGITS = str.maketrans(f"{_ONES}〇零○", "123456789000")
 _SMALL = rf"(\d\d?|[二三]?十[{_ONES}]?|[{_ONES}])"
 _LINE = re.compile(
     rf"[\W①-⒛㈠-㈩]*(?:第?(?:\d\d?|[{_ONES}十]{{1,3}}|[a-zA-Z])[条项期]?\W+){{0,2}}?"  # bullets, list numbers
@@ -121,5 +121,4 @@ def _dated_lines(text: str | None) -> Iterator[tuple[date | None, str]]:
 
 def _parse_number(written: str) -> int:
     """Parse a number in Arabic or Chinese numerals, such as 2027, 二〇二七 or 二十一."""
-    tens, ten, ones = written.translate(_DIGITS).partition("十")
-    return int(tens or 1) * 10 + int(ones or 0) if ten else int(tens)
+    return int(with_arabic_numerals(written))

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from unicodedata import normalize
 
+from shared.kernel.chinese_numerals import with_arabic_numerals
 from shared.kernel.errors import Conflict, Invalid
 from shared.kernel.text import Text
 
@@ -25,7 +26,6 @@ _POSSIBLE_YEAR = re.compile(
       | (?<= [0-9][-/] ) ([0-9]{2}) $           # after it: 5/27
     )"""
 )
-_CHINESE_DIGITS = str.maketrans("〇○零一二三四五六七八九", "000123456789")
 _NEARBY_YEARS = 5
 """Two digits are taken for a year only if it is at most this far from the document's year."""
 _MAX_SERIAL_DIGITS = 9
@@ -104,7 +104,7 @@ class DocumentNumber:
         if self.named_year:
             return self.named_year == year
 
-        for groups in _POSSIBLE_YEAR.findall(self.text.translate(_CHINESE_DIGITS)):
+        for groups in _POSSIBLE_YEAR.findall(with_arabic_numerals(self.text)):
             possible_year = 2000 + int("".join(groups))
             if abs(possible_year - year) <= _NEARBY_YEARS:
                 return possible_year == year

@@ -3,28 +3,26 @@
 import re
 from datetime import date
 
+from shared.kernel.chinese_numerals import with_arabic_numerals
 from shared.kernel.names import normalize_pasted
 
 MONTHS = (
     *("january", "february", "march", "april", "may", "june", "july"),
     *("august", "september", "october", "november", "december"),
 )
-_DIGITS = str.maketrans("〇零○一二三四五六七八九", "000123456789")
 _TIME = re.compile(r"[t ]\d?\d:\d\d(:\d\d(\.\d+)?)?z?$")
 _EIGHT_DIGITS = re.compile(r"(\d{4})\s*(\d\d)\s*(\d\d)(?:\.0)?")
 _THREE_NUMBERS = re.compile(r"(\d+)[-/.,·。年月\s]+(\d+)[-/.,·。月\s]+(\d+)\s*[日号號.]?")
 _DATE_WITH_MONTH_NAME = re.compile(
     r"(?:(\d\d?)(?:st|nd|rd|th)?[\s-]+)?([a-z]{3,9})\.?[\s-]+(?:(\d\d?)(?:st|nd|rd|th)?,?[\s-]+)?(\d{4})"
 )
-_TENS = re.compile(r"(\d?)十(\d?)")
 _MONTH = re.compile(r"(\d{4})\s*(?:[-/.年]?\s*(\d\d?)\s*(?:月份?)?|年度?)?")
 _NAMED_MONTH = re.compile(r"([a-z]{3,9})\.?[\s,-]+(\d{4})")
 
 
 def _normalize(text: str) -> str:
     """Return ``text`` in lowercase, with Arabic instead of Chinese numerals, and without a time of day."""
-    written = normalize_pasted(text).strip().lower().translate(_DIGITS)
-    return _TIME.sub("", _TENS.sub(lambda tens: f"{tens[1] or 1}{tens[2] or 0}", written))
+    return _TIME.sub("", with_arabic_numerals(normalize_pasted(text).strip().lower()))
 
 
 def _month_number(name: str) -> int:

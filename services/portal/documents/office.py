@@ -20,6 +20,7 @@ from services.portal.documents.model import (
 from services.portal.web.citations import Quotation
 from services.portal.web.formats import Formats
 from services.portal.web.i18n import _, current_language, localized, pgettext
+from shared.kernel.chinese_numerals import chinese
 from shared.kernel.text import quoted_title
 
 _HAN = re.compile("[\u4e00-\u9fff]")
@@ -31,7 +32,6 @@ _LIST_ITEM = re.compile(r"(?:[(（]?\w{1,3}[.．、)）]|\W)\t[^\t]*")
 """Word puts a tab after the number or bullet of an item."""
 _GREETINGS = ("各", "尊敬的", "Dear ", "To ")
 _MAX_SALUTATION_LENGTH = 40
-_NUMERALS = "零一二三四五六七八九"
 
 
 @dataclass(frozen=True)
@@ -190,32 +190,20 @@ def sections(
 
 def numbered(number: int, text: str) -> str:
     """Number a heading: 一、text, or 1. text."""
-    return f"{_chinese_numeral(number)}、{text}" if _in_chinese() else f"{number}. {text}"
+    return f"{_numeral(number)}、{text}" if _in_chinese() else f"{number}. {text}"
 
 
 def sub_numbered(number: int, text: str) -> str:
     """Number an item within a section: （一）text, or (1) text."""
-    return f"（{_chinese_numeral(number)}）{text}" if _in_chinese() else f"({number}) {text}"
+    return f"（{_numeral(number)}）{text}" if _in_chinese() else f"({number}) {text}"
 
 
 def _in_chinese() -> bool:
     return current_language.get() == "zh"
 
 
-def _chinese_numeral(number: int) -> str:
-    """Write a number from 1 to 99 in Chinese, and a larger one in digits."""
-    tens, ones = divmod(number, 10)
-    if tens > 9:
-        return str(number)
-
-    numeral = ""
-    if tens > 1:
-        numeral += _NUMERALS[tens]
-    if tens > 0:
-        numeral += "十"
-    if ones > 0:
-        numeral += _NUMERALS[ones]
-    return numeral
+def _numeral(number: int) -> str:
+    return chinese(number) if number < 100 else str(number)
 
 
 def enclosures(links: Sequence[DocumentLink]) -> list[Paragraph]:

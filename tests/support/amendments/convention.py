@@ -2,9 +2,10 @@
 
 from typing import Any
 
-from services.amendments.convention.domain.numerals import chinese, roman
+from services.amendments.convention.domain.numerals import roman
 from services.amendments.convention.domain.provision import ConventionText, Wording
 from services.amendments.text_import.domain.text import read_published_text
+from shared.kernel.chinese_numerals import chinese
 
 CHAPTERS = ((1, 5), (6, 18), (19, 25), (26, 31))
 ITEMS_OF_ARTICLE_9 = 4

@@ -10,7 +10,7 @@ from string import ascii_letters
 from typing import Any
 
 from deploy.demo.member_list import invented_identifier, invented_member_list
-from services.amendments.convention.domain.numerals import chinese
+from shared.kernel.chinese_numerals import chinese
 from tests.unit.membership.imports.workbook import workbook
 
 ARTICLES, INSERTED = 100, 200

@@ -1,13 +1,10 @@
-"""Conversion between integers and Chinese numerals, Roman numerals, letters and English words.
+"""Conversion between integers and Roman numerals, letters and English words.
 
 Numerals cover 1 to 999, letters 1 to 26, and words 1 to 99.
 """
 
-HIGHEST = 999
-_DIGITS = "零一二三四五六七八九"
-_FORMAL = "〇壹贰貳叁參肆伍陆陸柒捌玖拾佰"
-_PLAIN = str.maketrans(_FORMAL, "零一二二三三四五六六七八九十百")
-NUMERALS = f"{_DIGITS}十百{_FORMAL}"
+from shared.kernel.chinese_numerals import HIGHEST
+
 _ROMAN = (
     (900, "CM"),
     (500, "D"),
@@ -22,19 +19,6 @@ _ROMAN = (
     (4, "IV"),
     (1, "I"),
 )
-
-
-def chinese(number: int) -> str:
-    """Format ``number`` in Chinese numerals: 九, 十一, 二十, 一百零一, 一百一十."""
-    hundreds, rest = divmod(number, 100)
-    tens, ones = divmod(rest, 10)
-
-    numeral = f"{_DIGITS[hundreds]}百" if hundreds else ""
-    if tens:
-        numeral += "十" if tens == 1 and not hundreds else f"{_DIGITS[tens]}十"
-    elif hundreds and ones:
-        numeral += "零"
-    return numeral + (_DIGITS[ones] if ones else "")
 
 
 def roman(number: int) -> str:
@@ -89,17 +73,7 @@ def letter(number: int) -> str:
     return chr(ord("a") + number - 1) if 0 < number <= HIGHEST_LETTER else str(number)
 
 
-_FROM_CHINESE = {chinese(number): number for number in range(1, HIGHEST + 1)}
 _FROM_ROMAN = {roman(number): number for number in range(1, HIGHEST + 1)}
-
-
-def from_chinese(written: str) -> int | None:
-    """Parse Chinese numerals, including formal ones such as 壹. Return None unless they are a number from 1 to 999."""
-    if written.startswith("壹拾"):  # formal numerals write 10 to 19 with a leading "one"
-        written = written.replace("壹拾", "十", 1)
-    return _FROM_CHINESE.get(written.translate(_PLAIN))
-
-
 _FROM_WORD = {word(number).lower(): number for number in range(1, HIGHEST_WORD + 1)}
 
 

@@ -4,7 +4,8 @@ import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from services.amendments.convention.domain.numerals import HIGHEST, chinese, roman, word
+from services.amendments.convention.domain.numerals import roman, word
+from shared.kernel.chinese_numerals import HIGHEST, chinese
 
 
 def _one_of(symbols: Sequence[str]) -> Callable[[int], str]:

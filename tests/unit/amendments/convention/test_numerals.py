@@ -1,11 +1,7 @@
 """Chinese and Roman numerals."""
 
-from services.amendments.convention.domain.numerals import (
-    chinese,
-    from_chinese,
-    from_western,
-    roman,
-)
+from services.amendments.convention.domain.numerals import from_western, roman
+from shared.kernel.chinese_numerals import chinese, from_chinese
 
 
 def test_all_numerals_from_1_to_999_can_be_converted_back() -> None:
