@@ -16,22 +16,18 @@ MAX_ROW_LENGTH = 131_072
 
 
 def csv_sheet(data: bytes) -> Sheet:
-    """Return a CSV file as a sheet without a name."""
+    """Return a CSV file as a sheet without a name. Raises ``ListUnreadable`` if the encoding is not recognized."""
+    encoding = detect_encoding(data)
     far_columns: set[int] = set()
 
     def rows() -> Iterator[NumberedCells]:
-        for line, cells in csv_rows(data):
+        text = io.TextIOWrapper(io.BytesIO(data), encoding, newline="")
+        for line, cells in text_rows(text, MAX_COLUMNS):
             if isinstance(cells, Cells):
                 far_columns.update(cells.beyond)
             yield line, cells
 
     return Sheet("", LazyRows(rows), far_columns=far_columns)
-
-
-def csv_rows(data: bytes) -> Iterator[NumberedCells]:
-    """Yield the rows of a CSV file. Raises ``ListUnreadable`` if the encoding is not recognized."""
-    text = io.TextIOWrapper(io.BytesIO(data), detect_encoding(data), newline="")
-    yield from text_rows(text, MAX_COLUMNS)
 
 
 def text_rows(text: TextIO, max_columns: int) -> Iterator[NumberedCells]:

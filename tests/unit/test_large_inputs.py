@@ -12,7 +12,7 @@ from shared.kernel.addresses import normalize_email
 from shared.kernel.errors import MAX_LISTED_ERRORS, Invalid
 from shared.kernel.names import normalize_name, normalize_pasted
 from shared.lists.cells import LazyRows, non_blank_rows
-from shared.lists.csv_files import csv_rows
+from shared.lists.csv_files import csv_sheet
 from shared.lists.table import find_table
 from tests.support.checks import large_inputs as large
 from tests.support.checks.cost import executed_lines, peak_megabytes
@@ -58,7 +58,8 @@ def test_a_merged_cell_is_not_copied_for_each_row() -> None:
 def test_the_rows_of_a_list_are_not_held_in_memory() -> None:
     file = large.many_cells(1_000_000)
     with peak_megabytes() as memory:
-        table = find_table(LazyRows(lambda: non_blank_rows(csv_rows(file))))
+        sheet = csv_sheet(file)
+        table = find_table(LazyRows(lambda: non_blank_rows(sheet.rows)))
     assert table.count == sum(1 for _ in table.rows) > 2_000
     assert memory.value < 8
 

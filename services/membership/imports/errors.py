@@ -15,10 +15,6 @@ class MemberListUnreadable(Invalid):
     zh = "成员名单无法读取。"
     title = Text("名单文件无法读取", "The member list cannot be read")
     reasons: ClassVar = {
-        "neither UTF-8 nor GB18030": Text(
-            "文件编码既不是 UTF-8 也不是 GB18030。",
-            "The file's encoding is neither UTF-8 nor GB18030.",
-        ),
         "unclear encoding, perhaps Big5 or Windows-1252: save the list as CSV UTF-8": Text(
             "无法确定文件编码，可能是 Big5 或 Windows-1252。请另存为“CSV UTF-8”。",
             "The file's encoding could not be determined. It may be Big5 or Windows-1252. Save the list as CSV UTF-8.",

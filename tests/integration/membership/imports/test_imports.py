@@ -17,6 +17,7 @@ from services.membership.imports.usecases.imports import run_imports
 from shared.contracts.membership import MemberAcceded, RepresentativeAppointed
 from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.kernel.chain import EMPTY_HEAD, next_head
+from shared.lists.encodings import UNCLEAR_ENCODING
 from tests.support.data import read_data_file
 from tests.support.membership.member_lists import COLUMNS, member_list_csv, problems_by_line
 from tests.support.membership.office import DAY, Json, MembershipOffice, Unit, deciders
@@ -349,7 +350,7 @@ async def test_import_can_appoint_a_development_representative_for_each_member(
 
 
 NOT_MEMBER_LISTS = {
-    b"\xff\xfe\x00": "neither UTF-8 nor GB18030",
+    b"\xff\xfe\x00": UNCLEAR_ENCODING,
     b"%PDF-1.7": "a PDF: save the list as XLSX or CSV",
     b"\n": "no rows",
     ",".join(COLUMNS).encode(): "no rows",

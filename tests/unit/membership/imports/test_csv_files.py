@@ -1,8 +1,13 @@
 """CSV files as spreadsheet programs save them."""
 
+import csv
+
 import pytest
 
-from shared.lists.csv_files import csv_rows
+from shared.lists.csv_files import csv_sheet
+from shared.lists.encodings import UNCLEAR_ENCODING
+from shared.lists.limits import ListUnreadable
+from tests.support.data import DATA
 
 ROWS = [["单位名称", "邮箱"], ["甲公司", "a;b,c"]]
 
@@ -16,4 +21,54 @@ def test_every_separator_and_encoding_of_spreadsheet_programs_is_read(
 ) -> None:
     lines = (separator.join(f'"{cell}"' for cell in row) for row in ROWS)
     text = "\r\n".join(["会员单位名单", *lines])
-    assert [cells for _, cells in csv_rows(text.encode(encoding))] == [["会员单位名单"], *ROWS]
+    assert [cells for _, cells in csv_sheet(text.encode(encoding)).rows] == [
+        ["会员单位名单"],
+        *ROWS,
+    ]
+
+
+def english_list(name: str, others: int) -> str:
+    """A list in which ``name`` has the only characters outside ASCII."""
+    roll = list(csv.reader((DATA / "roll.csv").read_text("utf-8").splitlines()))
+    rows = [f'"{row[1]}",{row[2]},{row[6]}' for row in roll[1 : others + 1]]
+    rows.insert(others // 3, f"{name},91110108DCHLH3122P,2011-03-04")
+    return "\r\n".join(["Company Name,Credit Code,Date Joined", *rows])
+
+
+@pytest.mark.parametrize("others", [0, 20, 1_000])
+@pytest.mark.parametrize(
+    ("encoding", "name"),
+    [
+        ("cp950", "香港電訊有限公司"),
+        ("cp950", "恒碁科技有限公司"),
+        ("big5hkscs", "邨嘅有限公司"),
+        ("cp1252", "Crédit Agricole"),
+        ("cp1252", "O’Brien Ltd"),
+        ("mac_roman", "Citroën"),
+        ("cp932", "東京電機有限公司"),
+    ],
+)
+def test_a_single_name_in_another_encoding_is_never_garbled(
+    encoding: str, name: str, others: int
+) -> None:
+    with pytest.raises(ListUnreadable) as refusal:
+        csv_sheet(english_list(name, others).encode(encoding))
+
+    assert refusal.value.reason == UNCLEAR_ENCODING
+
+
+@pytest.mark.parametrize("others", [0, 20, 1_000])
+@pytest.mark.parametrize("name", ["Acme® Inc", "Société Générale", "联通", "charset=gb18030 é"])
+def test_utf8_is_recognized_by_a_single_name(name: str, others: int) -> None:
+    sheet = csv_sheet(english_list(name, others).encode())
+
+    assert name in [cells[0] for _, cells in sheet.rows]
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "gb18030", "utf-16", "utf-16-le"])
+def test_a_list_that_is_mostly_symbols_is_read(encoding: str) -> None:
+    row = ["示例科技有限公司", *["★★★", "√", "/", "—"] * 5]
+
+    sheet = csv_sheet(f"单位名称,等级\n{','.join(row)}".encode(encoding))
+
+    assert [cells for _, cells in sheet.rows] == [["单位名称", "等级"], row]

@@ -11,7 +11,7 @@ from services.membership.imports.domain.columns import COLUMNS
 from services.membership.imports.domain.member_list import CheckedRow, validate_member_rows
 from shared.kernel.problem import FieldProblem
 from shared.lists.cells import STRAY_QUOTE, Cell, NotText, non_blank_rows
-from shared.lists.csv_files import csv_rows
+from shared.lists.csv_files import csv_sheet
 from shared.lists.encodings import UNCLEAR_ENCODING
 from shared.lists.limits import MAX_COLUMNS, MAX_LINES, ListUnreadable
 from shared.lists.table import find_table
@@ -27,7 +27,7 @@ OTHER = f"乙公司,B Co.,{ANOTHER_IDENTIFIER},product_maker,李四,b@b.example,
 def read_member_list(data: bytes) -> Iterator[CheckedRow]:
     """The checked rows of a CSV file."""
     return validate_member_rows(
-        [find_table(list(non_blank_rows(csv_rows(data))))], TODAY, KNOWN_SECTORS
+        [find_table(list(non_blank_rows(csv_sheet(data).rows)))], TODAY, KNOWN_SECTORS
     )
 
 
@@ -51,11 +51,11 @@ def test_a_list_can_be_utf8_with_or_without_byte_order_mark_or_gb18030(encoding:
     assert row.entry.acceded_on == date(2005, 3, 9)
 
 
-@pytest.mark.parametrize("data", [b"\xff\xfe\x31", b"PK\x03\x04\xff\xff", b"\x80"])
+@pytest.mark.parametrize("data", [b"\xff\xfe\x31", "单位名称".encode("utf-32"), b"\x80"])
 def test_an_unknown_encoding_is_refused(data: bytes) -> None:
     with pytest.raises(ListUnreadable) as refusal:
         list(read_member_list(data))
-    assert refusal.value.reason == "neither UTF-8 nor GB18030"
+    assert refusal.value.reason == UNCLEAR_ENCODING
 
 
 def test_columns_can_be_in_any_order() -> None:
@@ -104,7 +104,7 @@ def test_sectors_are_separated_by_semicolons(separator: str) -> None:
 def test_a_sector_can_be_written_by_its_name() -> None:
     line = GOOD.replace("access_service", "Internet Access")
     known = {"internetaccess": "access_service"}
-    rows = list(csv_rows(f"{HEADER}\n{line}\n".encode()))
+    rows = list(csv_sheet(f"{HEADER}\n{line}\n".encode()).rows)
     (row,) = validate_member_rows([find_table(rows)], TODAY, known)
     assert row.entry is not None
     assert row.entry.particulars.sectors == ("access_service",)
@@ -239,7 +239,7 @@ def test_a_list_with_content_after_the_last_allowed_line_is_refused() -> None:
 def test_a_row_with_too_many_columns_is_reported_without_keeping_all_cells() -> None:
     wide = f"{OTHER}{',' * 1_000}x"
     assert problems(HEADER, GOOD, wide) == {3: ["too many columns"]}
-    assert [len(cells or ()) for _, cells in csv_rows(wide.encode())] == [MAX_COLUMNS]
+    assert [len(cells or ()) for _, cells in csv_sheet(wide.encode()).rows] == [MAX_COLUMNS]
     assert problems(HEADER, "," * 200_000, GOOD) == {2: ["a cell is too long"]}
     many = '"\n",' * 100_000
     assert problems(HEADER, many, GOOD) == {2: ["a cell is too long"]}
@@ -292,7 +292,7 @@ def test_list_can_specify_representatives_by_email_address() -> None:
         f"{OTHER},",
         f"{GOOD},zhang",
     ]
-    table = find_table(list(csv_rows("\n".join(lines).encode())))
+    table = find_table(list(csv_sheet("\n".join(lines).encode()).rows))
 
     with_address, without_address, invalid = validate_member_rows(
         [table], TODAY, KNOWN_SECTORS, names_addresses=True
