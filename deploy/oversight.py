@@ -16,7 +16,6 @@ import base64
 import json
 import re
 import sys
-from codecs import BOM_UTF16_BE, BOM_UTF16_LE
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
@@ -131,10 +130,9 @@ def _reports(file: Path) -> dict[str, Report]:
 
 
 def _read_text(file: Path) -> str:
-    """Read a text file in UTF-8, or in UTF-16 as saved by Notepad. Raise ``ValueError`` for other encodings."""
-    is_utf16 = file.read_bytes().startswith((BOM_UTF16_LE, BOM_UTF16_BE))
+    """Read a text file in UTF-8. Raise ``ValueError`` for other encodings."""
     try:
-        return file.read_text("utf-16" if is_utf16 else "utf-8-sig")
+        return file.read_text("utf-8-sig")
     except UnicodeDecodeError:
         raise ValueError(f"{file} is not in UTF-8. Save it again with this encoding") from None
 

@@ -2,7 +2,6 @@
 
 import re
 import secrets
-from codecs import BOM_UTF16_BE, BOM_UTF16_LE
 from collections.abc import Mapping
 from contextlib import suppress
 from io import StringIO
@@ -41,28 +40,17 @@ _VERIFIED_BY_INSTALLER = ("GONGYUE_PUBLIC_URL", "NOTIFICATIONS_SMTP_URL", "NOTIF
 
 
 def decode_env(content: bytes, name: object) -> str:
-    """Decode a settings file, accepting the encodings and line endings that Notepad writes.
+    """Decode a settings file in UTF-8, with or without Notepad's byte order mark and line endings.
 
-    Raises ``Stop``, mentioning the file's ``name``, if the encoding cannot be determined.
+    Raises ``Stop``, mentioning the file's ``name``, for any other encoding.
     """
     with suppress(UnicodeDecodeError):
-        if "\0" not in (text := _detect_and_decode(content)):
+        if "\0" not in (text := content.decode("utf-8-sig")):  # UTF-16 can be valid UTF-8
             return text.replace("\r\n", "\n")
     raise Stop(
-        f"无法识别 {name} 的编码。请在记事本中选择“另存为”，编码选 UTF-8。",
-        f"The encoding of {name} is unclear. In Notepad, choose “Save as” and the encoding UTF-8.",
+        f"{name} 不是 UTF-8 编码。请在记事本中选择“另存为”，编码选 UTF-8。",
+        f"{name} is not in UTF-8. In Notepad, choose “Save as” and the encoding UTF-8.",
     )
-
-
-def _detect_and_decode(content: bytes) -> str:
-    if content.startswith((BOM_UTF16_LE, BOM_UTF16_BE)):
-        return content.decode("utf-16")
-    try:
-        return content.decode("utf-8-sig")
-    except UnicodeDecodeError:
-        # Stricter check: other encodings often decode as rare GBK characters.
-        content.decode("gb2312")
-        return content.decode("gbk")
 
 
 def is_plain_utf8(file: Path) -> bool:

@@ -6,7 +6,6 @@ C2SP formats tlog-proof, tlog-checkpoint, signed-note and tlog-cosignature.
 
 import base64
 import re
-from codecs import BOM_UTF8, BOM_UTF16_BE, BOM_UTF16_LE
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
@@ -120,23 +119,20 @@ def parse_key(text: str) -> TrustedKey:
 
 
 def is_proof(content: bytes) -> bool:
-    """Check whether a file starts with the header of a log proof. The rest of the file is not validated."""
-    return _decode_text(content[: 4 * len(FORMAT)]).startswith(FORMAT)
-
-
-def _decode_text(content: bytes) -> str:
-    """Decode a proof file, undoing any changes that Windows made to its encoding and line endings.
-
-    Signatures are verified against the normalized text.
-    """
-    is_utf16 = content.startswith((BOM_UTF16_LE, BOM_UTF16_BE))
-    text = content.removeprefix(BOM_UTF8).decode("utf-16" if is_utf16 else "utf-8", "replace")
-    return text.replace("\r\n", "\n")
+    """Check whether a file starts with the header of a log proof, even in an encoding that ``read`` refuses."""
+    start = content[: 4 * len(FORMAT)].decode("ascii", "ignore")
+    return start.replace("\0", "").startswith(FORMAT)
 
 
 def read(content: bytes) -> Proof:
-    """Parse the content of a proof file. Raise ``VerificationError`` if it is malformed."""
-    text = _decode_text(content)
+    """Parse the content of a proof file. Raise ``VerificationError`` if it is malformed.
+
+    Signatures are verified without the byte order mark and the line endings that Windows may have added.
+    """
+    try:
+        text = content.decode("utf-8-sig").replace("\r\n", "\n")
+    except UnicodeDecodeError:
+        raise VerificationError("it is not in UTF-8. Save it again with this encoding") from None
     if control_character := _CONTROL.search(text):
         raise VerificationError(f"there is a control character at {control_character.start()}")
 

@@ -138,16 +138,25 @@ def test_the_report_says_what_was_not_checked() -> None:
     assert f"whether {ORIGIN} is the log of the association" in "\n".join(by_witness)
 
 
-def test_proof_with_windows_line_endings_or_encoding_is_accepted() -> None:
+def test_proof_with_windows_line_endings_or_byte_order_mark_is_accepted() -> None:
     text = a_proof().replace("\n", "\r\n")
     for saved in (
         text.encode(),
         BOM_UTF8 + text.encode(),
-        text.encode("utf-16"),
         text[:-2].encode(),
     ):
         assert is_proof(saved)
         assert run(saved, BOTH, ORIGINAL, NAME)[0]
+
+
+def test_proof_in_utf16_is_refused_for_its_encoding() -> None:
+    saved = a_proof().encode("utf-16")
+
+    is_valid, lines = run(saved, BOTH)
+
+    assert is_proof(saved)
+    assert not is_valid
+    assert "not in UTF-8" in "\n".join(lines)
 
 
 def test_a_change_of_any_character_is_detected() -> None:

@@ -83,16 +83,17 @@ def test_a_report_and_its_addition_show_the_same_label(folder: Path) -> None:
     assert gongyue("open", "reports.json").count(f"thread {thread_of(code)[:8].upper()}") == 2
 
 
-def test_answer_file_may_be_utf16_or_utf8_with_bom_but_not_gbk(folder: Path) -> None:
+def test_answer_file_must_be_utf8_and_may_have_a_bom(folder: Path) -> None:
     sealer, code = set_up_sealer(folder), new_code()
     save_reports(folder, sealer, code, {"text": "one"})
     command = ("answer", "reports.json", "ovs_0", "answer.txt", "--key", "authority.pem")
-    for encoding in ("utf-16", "utf-8-sig"):
+    for encoding in ("utf-8", "utf-8-sig"):
         (folder / "answer.txt").write_text("已受理", encoding)
         sealed = base64.b64decode(json.loads(gongyue(*command))["sealed"])
         assert sealer.open_answer(sealed, code) == "已受理"
-    (folder / "answer.txt").write_text("已受理", "gbk")
-    assert "not in UTF-8" in gongyue(*command, status=2)
+    for encoding in ("utf-16", "gbk"):
+        (folder / "answer.txt").write_text("已受理", encoding)
+        assert "not in UTF-8" in gongyue(*command, status=2)
 
 
 def test_reports_for_another_key_are_skipped(folder: Path) -> None:

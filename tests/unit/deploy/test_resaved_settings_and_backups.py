@@ -14,17 +14,17 @@ from tests.support.deployment.packing import repack_zip
 TEXT = "NOTIFICATIONS_MAIL_FROM='协会 <a@b.cn>'\n# 备注\nPOSTGRES_PASSWORD=ab\n"
 VALUES = {"NOTIFICATIONS_MAIL_FROM": "协会 <a@b.cn>", "POSTGRES_PASSWORD": "ab"}
 WINDOWS = TEXT.replace("\n", "\r\n")
-SAVED = {
+IN_UTF8 = {"UTF-8": WINDOWS.encode("utf-8-sig"), "only the line ends": WINDOWS.encode()}
+NOT_IN_UTF8 = {
     "Unicode": f"\ufeff{WINDOWS}".encode("utf-16-le"),
     "Unicode big endian": f"\ufeff{WINDOWS}".encode("utf-16-be"),
     "ANSI": WINDOWS.encode("gbk"),
-    "UTF-8": WINDOWS.encode("utf-8-sig"),
-    "only the line ends": WINDOWS.encode(),
 }
+SAVED = IN_UTF8 | NOT_IN_UTF8
 ENTRIES = {"cases/matters": b"rows", "revisions.json": b"{}", "server/.env": b"A=1"}
 
 
-@pytest.mark.parametrize("content", SAVED.values(), ids=list(SAVED))
+@pytest.mark.parametrize("content", IN_UTF8.values(), ids=list(IN_UTF8))
 def test_a_small_server_reads_settings_and_writes_them_for_systemd(
     content: bytes, tmp_path: Path
 ) -> None:
@@ -38,12 +38,10 @@ def test_a_small_server_reads_settings_and_writes_them_for_systemd(
     assert file.stat().st_mode & 0o777 == 0o600
 
 
-@pytest.mark.parametrize(
-    "content", ["A=1".encode("utf-16-le"), "A=Société".encode("cp1252"), "A=協會".encode("big5")]
-)
-def test_ambiguous_encoding_is_rejected(content: bytes, tmp_path: Path) -> None:
+@pytest.mark.parametrize("content", [*NOT_IN_UTF8.values(), "A=1".encode("utf-16-le")])
+def test_settings_in_another_encoding_are_rejected(content: bytes, tmp_path: Path) -> None:
     (tmp_path / "env").write_bytes(content)
-    with pytest.raises(Stop, match=r"env is unclear.*UTF-8"):
+    with pytest.raises(Stop, match="env is not in UTF-8"):
         settings.read(tmp_path / "env")
 
 
@@ -55,7 +53,7 @@ def test_make_env_keeps_secrets_or_reports_an_unsupported_encoding(
     file.write_bytes(SAVED[name])
     command = ["sh", str(RELEASE / "deploy/docker/make-env"), "demo"]
     done = subprocess.run(command, env={"ENV_FILE": str(file)}, capture_output=True, check=False)
-    if name in ("UTF-8", "only the line ends"):
+    if name in IN_UTF8:
         assert (done.returncode, file.read_bytes().startswith(TEXT.encode())) == (0, True)
     else:
         assert (done.returncode, file.read_bytes()) == (1, SAVED[name])
