@@ -5,6 +5,8 @@ import signal
 import sys
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
+from dataclasses import dataclass
+from datetime import datetime
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
 
@@ -18,6 +20,7 @@ from deploy.operate import Administrator
 if TYPE_CHECKING:
     from deploy.backups.deletion_list import Deletion
     from shared.service.declaration import Service
+    from shared.stores.removals import Removal
 
 commands = typer.Typer()
 console = Console(soft_wrap=True, highlight=False)
@@ -45,11 +48,12 @@ def backup(
 ) -> None:
     """Create a consistent backup of all service databases. Their URLs are read from the environment.
 
-    The services can keep running. Deletions of personal data are appended to deletions.jsonl next to the backup file.
+    The services can keep running. Next to the backup file, deletions of personal data are appended to deletions.jsonl,
+    and blocked content and ended access to removals.jsonl.
     """
     from asyncpg import PostgresError
 
-    from deploy.backups import archive, deletions
+    from deploy.backups import archive, deletions, removals
     from deploy.keys import keys_of
 
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # lets the partial file be removed
@@ -57,6 +61,7 @@ def backup(
         with selected_services(data) as services:
             is_advanced = asyncio.run(archive.backup(file, services))
             deletion_lines = asyncio.run(deletions.export_deletions(services))
+            removal_lines = asyncio.run(removals.export_removals(services))
             keys = [
                 key.setting if key.is_set else f"{key.setting} (not set here)"
                 for key in keys_of(services)
@@ -67,7 +72,7 @@ def backup(
     console.print(
         f"[green]✓[/] {file}, {decimal(file.stat().st_size)}. It contains confidential data."
     )
-    _update_backup_folder(file, deletion_lines, keep_days)
+    _update_backup_folder(file, deletion_lines, removal_lines, keep_days)
 
     if is_advanced:
         console.print("The test clock was advanced, so production refuses these data.")
@@ -85,24 +90,29 @@ def backup(
     console.print("\n".join(f"  {line}" for line in lines), markup=False)
 
 
-def _update_backup_folder(file: Path, deletion_lines: Sequence[str], keep_days: int | None) -> None:
-    """Update the deletion list next to the new backup ``file``, and delete backups older than ``keep_days``."""
-    from deploy.backups import deletion_list
+def _update_backup_folder(
+    file: Path, deletion_lines: Sequence[str], removal_lines: Sequence[str], keep_days: int | None
+) -> None:
+    """Update the lists next to the new backup ``file``, and delete backups older than ``keep_days``."""
+    from deploy.backups.deletion_list import DELETIONS
+    from deploy.backups.list_files import add
+    from deploy.backups.removal_list import REMOVALS
 
-    list_file = file.with_name(deletion_list.DELETION_LIST_NAME)
     try:
-        deletion_list.add(list_file, deletion_lines)
+        for list_format, lines in ((DELETIONS, deletion_lines), (REMOVALS, removal_lines)):
+            list_file = file.with_name(list_format.file_name)
+            try:
+                add(list_file, lines)
+                list_format.read(list_file)  # only to find damaged lines
+            except ValueError as error:
+                console.print(f"A restore would fail because {error}.", markup=False)
 
         if keep_days:
             for old_backup in older_than(keep_days, file):
                 old_backup.unlink()
                 console.print(f"Deleted: {old_backup}", markup=False)
-
-        deletion_list.read(list_file)  # only to find damaged lines
-    except ValueError as error:
-        console.print(f"A restore would fail because {error}.", markup=False)
     except OSError as error:
-        sys.exit(f"Could not update the deletion list or delete an old backup: {error}")
+        sys.exit(f"Could not update the lists or delete an old backup: {error}")
 
 
 @commands.command()
@@ -128,47 +138,37 @@ def restore(
             help="Nothing was entered after the backup, as in a planned move. Open ballots then go on as usual.",
         ),
     ] = False,
+    lists_follow: Annotated[
+        bool,
+        typer.Option("--lists-follow", hidden=True, help="The caller runs repeat-deletions next."),
+    ] = False,
 ) -> None:
     """Restore a backup into empty databases and migrate them. The RabbitMQ queues must be empty.
 
     Without the administrator URL, the databases must already exist. In that case, run `gongyue migrate` with that URL
     afterwards to make the history tables append-only.
 
-    The deletions of personal data listed in deletions.jsonl next to the backup file are applied again. An open ballot
+    What deletions.jsonl and removals.jsonl next to the backup file list is deleted, blocked or ended again. An open ballot
     may have lost votes, so its ballot officers get a task. If it has closed meanwhile, it is not counted until they decide.
     """
-    from deploy.backups import archive, deletion_list
+    from deploy.backups import archive
+    from deploy.backups.deletion_list import DELETIONS
     from deploy.consistency.data_loss import note_data_loss
 
-    list_file = file.with_name(deletion_list.DELETION_LIST_NAME)
-    listed_deletions = _read_deletions_or_exit(list_file)
+    lists = _read_lists_or_exit(file.with_name(DELETIONS.file_name))
 
     with selected_services(data, is_new=True) as services:
         unset_keys = archive.restore(
             file, services, None if data else administrator, other_keys=other_keys
         )
         ballots = [] if nothing_lost else asyncio.run(note_data_loss(services))
-        officers = []
-        for service in services:
-            if service.name == "membership":
-                officers += asyncio.run(archive.describe_officers(service))
         console.print("[green]✓[/] All databases are restored.")
         for line in ballots:
             console.print(line, markup=False)
 
-        if list_file.exists():
-            _repeat_deletions_or_exit(services, listed_deletions, list_file)
-        else:
-            console.print(
-                f"No {deletion_list.DELETION_LIST_NAME} lies beside the backup. If personal data were deleted since it was made,"
-                " find that list and run `gongyue repeat-deletions`."
-            )
+        if not lists_follow:
+            _repeat_or_exit(services, lists)
 
-    if officers:
-        console.print(
-            "以上是备份时的工作人员，可能包括此后已离任的人员，请在“工作人员”页面核对。\nThis is the staff list at the time of the backup. It may include people who have since left. Check it on the “Staff” page."
-        )
-        console.print("\n".join(officers), markup=False, emoji=False)
     if unset_keys:
         console.print(
             f"Use the backup's original keys when you start the services: {', '.join(unset_keys)}"
@@ -180,15 +180,30 @@ def repeat_deletions(
     file: Annotated[
         Path,
         typer.Argument(
-            help="The deletions.jsonl file from the backup folder.", exists=True, dir_okay=False
+            help="The deletions.jsonl or removals.jsonl file in the backup folder. Both are read.",
+            exists=True,
+            dir_okay=False,
         ),
     ],
     data: Data = None,
 ) -> None:
-    """Reapply deletions of personal data after restoring older databases. The services can keep running."""
-    listed_deletions = _read_deletions_or_exit(file)
+    """Repeat deletions of personal data, blocks and removals after restoring older databases.
+
+    The services can keep running, but then show what has come back until this has finished.
+    """
+    lists = _read_lists_or_exit(file)
     with selected_services(data) as services:
-        _repeat_deletions_or_exit(services, listed_deletions, file)
+        _repeat_or_exit(services, lists)
+
+
+@commands.command(hidden=True)
+def removed_since(time: datetime) -> None:
+    """Name what has been blocked or removed since a time in the association's zone, for `gongyue-server back`."""
+    from deploy.backups import removals
+
+    with selected_services(None) as services:
+        since = time.replace(tzinfo=services[0].suite.organ_zone)
+        _print_lines(asyncio.run(removals.describe_since(services, since)))
 
 
 SignInKey = Annotated[Path, typer.Option(help="File with the sign-in service's signing key.")]
@@ -229,28 +244,96 @@ def restore_sign_in(
     console.print("[green]✓[/] The sign-in keys are restored.")
 
 
-def _read_deletions_or_exit(file: Path) -> "list[Deletion]":
-    from deploy.backups import deletion_list
+@dataclass(frozen=True, slots=True)
+class _Lists:
+    """The deletion list and the removal list of a backup folder. A missing file counts as empty."""
+
+    deletion_file: Path
+    removal_file: Path
+    deletions: "Sequence[Deletion]"
+    removals: "Sequence[Removal]"
+
+
+def _read_lists_or_exit(file: Path) -> _Lists:
+    """Read ``file``, which is either list, and the other list beside it."""
+    from deploy.backups.deletion_list import DELETIONS
+    from deploy.backups.removal_list import REMOVALS
+
+    deletion_file = file
+    removal_file = file.with_name(REMOVALS.file_name)
+    if file.name.startswith(REMOVALS.stem):
+        deletion_file = file.with_name(DELETIONS.file_name)
+        removal_file = file
 
     try:
-        return deletion_list.read(file)
+        return _Lists(
+            deletion_file=deletion_file,
+            removal_file=removal_file,
+            deletions=DELETIONS.read(deletion_file),
+            removals=REMOVALS.read(removal_file),
+        )
     except (OSError, ValueError) as error:
         sys.exit(f"Nothing was done: {error}")
 
 
-def _repeat_deletions_or_exit(
-    services: "Sequence[Service]", listed_deletions: "Sequence[Deletion]", file: Path
-) -> None:
-    from deploy.backups import archive, deletions
+def _repeat_or_exit(services: "Sequence[Service]", lists: _Lists) -> None:
+    """Repeat what the lists hold, let all services catch up, and tell the operator what has happened."""
+    from deploy.backups import archive, deletions, removals
+    from deploy.backups.catching_up import catch_up
 
     try:
-        count = asyncio.run(deletions.repeat(services, listed_deletions))
+        repeated = asyncio.run(removals.repeat(services, lists.removals))
+        deletion_count = asyncio.run(deletions.repeat(services, lists.deletions))
+        lagging = asyncio.run(catch_up(services)) if lists.removals or lists.deletions else []
+        # After the deletions, so that no deleted name is shown.
+        removal_lines = asyncio.run(removals.describe(services, repeated.removals))
     except Exception as error:
         sys.exit(
-            f"The deletions were not repeated: {archive.error_summary(error)}\n"
-            f"Before people use the suite, run: gongyue repeat-deletions {file}"
+            f"The deletions and removals were not repeated: {archive.error_summary(error)}\n"
+            "Before people use the suite, run: gongyue repeat-deletions"
+            f" {lists.deletion_file if lists.deletions else lists.removal_file}"
         )
-    console.print(f"[green]✓[/] Deletions of personal data that were repeated: {count}")
+
+    _report(lists.deletion_file, "Deletions of personal data", deletion_count)
+    removal_count = len({removal.id for removal in repeated.removals})
+    _report(lists.removal_file, "Blocks and removals", removal_count)
+    _print_lines(removal_lines)
+    _print_lines([f"{advice.zh}\n{advice.en}" for advice in repeated.advice])
+    for name in lagging:
+        console.print(
+            f"{name} has not caught up, so removed people may still have access there. Run `gongyue check`."
+        )
+    _print_officers(services)
+
+
+def _report(list_file: Path, subject: str, count: int) -> None:
+    if list_file.exists():
+        console.print(f"[green]✓[/] {subject} that were repeated: {count}")
+    else:
+        console.print(
+            f"No {list_file.name} lies beside the backup. If there have been {subject.lower()} since it was made,"
+            " find that list and run `gongyue repeat-deletions`."
+        )
+
+
+def _print_officers(services: "Sequence[Service]") -> None:
+    from deploy.backups import archive
+
+    for service in services:
+        if service.name == "membership" and (
+            officers := asyncio.run(archive.describe_officers(service))
+        ):
+            console.print(
+                "现有工作人员如下。备份之后的任命和职务变更已丢失，请在“工作人员”页面核对。\n"
+                "This is the staff now. Appointments and changes of roles since the backup are lost."
+                " Check the page “Staff”."
+            )
+            _print_lines(officers)
+
+
+def _print_lines(lines: Sequence[str]) -> None:
+    for line in lines:
+        console.print(line, markup=False, emoji=False)
 
 
 @contextmanager

@@ -1,21 +1,15 @@
-"""Reads and writes ``deletions.jsonl``, the list of personal data deletions to reapply after a restore.
+"""The format of ``deletions.jsonl``, the list of personal data deletions to reapply after a restore.
 
-The list is stored next to the backups, because a backup cannot contain deletions made after it. Each line identifies a
-record by id only. The values to delete are looked up in the restored database, so the list contains no personal data.
+Each line identifies a record by id only. The values to delete are looked up in the restored database, so the list
+contains no personal data.
 """
 
-import os
-from codecs import BOM_UTF16_BE, BOM_UTF16_LE
-from collections.abc import Iterable
-from pathlib import Path
-from tempfile import NamedTemporaryFile
 from typing import Annotated, Literal
 
-from pydantic import AwareDatetime, BaseModel, Field, ValidationError
+from pydantic import AwareDatetime, BaseModel, Field
 
+from deploy.backups.list_files import ListFormat
 from shared.kernel.personal import PlaceKind
-
-DELETION_LIST_NAME = "deletions.jsonl"
 
 
 class Deletion(BaseModel, frozen=True):
@@ -38,54 +32,4 @@ class Deletion(BaseModel, frozen=True):
     field: Literal["", "contact_person", "contact_email", "contact_phone"] = ""
 
 
-def lines_in(file: Path) -> list[str]:
-    """Return the lines of a deletion list, or an empty list if the file does not exist.
-
-    The encodings that Notepad and PowerShell write are accepted.
-    """
-    content = file.read_bytes() if file.exists() else b""
-    encoding = "utf-16" if content.startswith((BOM_UTF16_LE, BOM_UTF16_BE)) else "utf-8-sig"
-    return [line.strip() for line in content.decode(encoding, "replace").splitlines()]
-
-
-def is_readable(line: str) -> bool:
-    """Check whether a line of the deletion list is a valid deletion that this release can apply."""
-    try:
-        Deletion.model_validate_json(line)
-    except ValidationError:
-        return False
-    return True
-
-
-def read(file: Path) -> list[Deletion]:
-    """Parse a deletion list. Raises ``ValueError`` with the number of the first invalid line."""
-    lines = lines_in(file)
-    for number, line in enumerate(lines, start=1):
-        if line and not is_readable(line):
-            raise ValueError(
-                f"line {number} of {file.name} is damaged or was written by a later release."
-                " Use an intact copy of the list. If there is none, remove that line"
-            )
-    return [Deletion.model_validate_json(line) for line in lines if line]
-
-
-def add(file: Path, lines: Iterable[str]) -> None:
-    """Append those of ``lines`` that are not yet in the deletion list.
-
-    A truncated line is replaced by its complete version. Other damaged lines are left in place.
-    """
-    existing_lines = lines_in(file)
-    new_lines = sorted(set(lines) - {*existing_lines, ""})
-    if not new_lines:
-        return
-
-    retained_lines = [line for line in existing_lines if not _is_truncated_copy(line, new_lines)]
-    with NamedTemporaryFile("w", encoding="utf-8", dir=file.parent, delete=False) as draft:
-        draft.writelines(f"{line}\n" for line in (*retained_lines, *new_lines))
-        draft.flush()
-        os.fsync(draft.fileno())
-    Path(draft.name).replace(file)
-
-
-def _is_truncated_copy(line: str, complete_lines: Iterable[str]) -> bool:
-    return not line.endswith("}") and any(complete.startswith(line) for complete in complete_lines)
+DELETIONS = ListFormat("deletions", Deletion)

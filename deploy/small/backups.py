@@ -17,10 +17,9 @@ from zipfile import ZipFile
 from zoneinfo import ZoneInfo
 
 from deploy.backups.backup_file import MIN_BACKUPS_RETAINED
-from deploy.backups.deletion_list import DELETION_LIST_NAME, add, lines_in
 from deploy.backups.sign_in import pack
 from deploy.files import format_env
-from deploy.small import deletions, folders, settings, standby
+from deploy.small import folders, lists, settings, standby
 from deploy.small.sftp_folder import SftpFolder
 from deploy.small.system import BACKUPS, KEYS, RELEASE, Stop, run
 
@@ -32,7 +31,6 @@ LAST_UPLOAD_FILE = BACKUPS / "sent"
 BACKUP_ERROR_FILE = BACKUPS / "fault"
 """Holds the error of a failed backup."""
 
-DELETIONS = BACKUPS / DELETION_LIST_NAME
 FORMER_MARKS = "FORMER_MARKS"
 """Name of the setting that lists the marks (backup file name suffixes) of the servers that this server replaces."""
 
@@ -61,8 +59,7 @@ def make(release: Path = RELEASE) -> Path:
 
         draft = folder / f"gongyue-{now:{_TIME}}-{server_mark()}.zip"
         run(release / "gongyue", "backup", draft, settings=current_settings)
-        # The command has listed the deletions of personal data beside the draft. Merge them into this server's list.
-        add(DELETIONS, lines_in(folder / DELETION_LIST_NAME))
+        lists.extend(BACKUPS, source=folder)
 
         with ZipFile(draft, "a") as archive:
             archive.writestr(SETTINGS, format_env(settings.portable(current_settings)))
@@ -84,7 +81,7 @@ def local_time_of(file: Path) -> datetime:
 
 
 def send(file: Path) -> SftpFolder:
-    """Upload a backup, encrypted, and the list of personal data deletions to the SFTP folder. Return that folder.
+    """Upload a backup, encrypted, and the lists of deletions and removals to the SFTP folder. Return that folder.
 
     Expired backups in the folder are deleted. Raises ``Stop`` or ``OSError`` on failure.
     """
@@ -105,7 +102,7 @@ def send(file: Path) -> SftpFolder:
     expired = outdated(remote_sizes, managed_marks(), REMOTE_RETENTION_DAYS)
     sftp_folder.delete(*expired, *unfinished)  # delete first, to free space
 
-    deletions.send(DELETIONS, sftp_folder, server_mark())
+    lists.send(BACKUPS, sftp_folder, server_mark())
     with scratch_folder() as folder:
         encrypted = folder / f"{file.name}.age"
         run("age", "--recipient", server_settings["BACKUP_PUBLIC_KEY"], "--output", encrypted, file)

@@ -6,11 +6,23 @@ import sys
 from contextlib import suppress
 from pathlib import Path
 
-from deploy.small import answers, backups, databases, folders, releases, restoring, standby
+from deploy.small import (
+    answers,
+    backups,
+    databases,
+    folders,
+    releases,
+    restoring,
+    settings,
+    standby,
+)
 from deploy.small.databases import NEW, REPLACED, UNMIGRATED
 from deploy.small.folders import ABANDONED, COMMAND, CURRENT, name_of
 from deploy.small.prompts import ask
 from deploy.small.system import BACKUPS, RELEASE, Stop, run, say, server_lock, show
+
+REMOVAL_LIST_MODULE = "deploy/backups/removal_list.py"
+"""A release without this file does not repeat blocks and removals when it restores a backup."""
 
 
 def go_back(*, is_confirmed: bool) -> Path:
@@ -29,6 +41,8 @@ def go_back(*, is_confirmed: bool) -> Path:
     if not databases.have_schema_of(previous):
         backup = _backup_from_before_the_upgrade(previous)
         _explain(previous, backup)
+        if not (previous / REMOVAL_LIST_MODULE).exists():
+            _name_what_returns(previous, backup)
         if not is_confirmed:
             _confirm()
 
@@ -61,6 +75,17 @@ def _explain(previous: Path, backup: Path) -> None:
         f"{name_of(previous)} cannot run on the current data, so going back restores the backup of {made_at}, from"
         " before the upgrade. All later entries leave the running system, and are only kept in a separate backup.",
     )
+
+
+def _name_what_returns(previous: Path, backup: Path) -> None:
+    made_at = backups.local_time_of(backup).isoformat()
+    if removals := run(RELEASE / "gongyue", "removed-since", made_at, settings=settings.read()):
+        say(
+            f"以下各项是此后撤回、删除或终止的，回退后将会恢复，{name_of(previous)} 不会自动处理。请在回退后立即重新办理：",
+            f"The following was withdrawn, erased or ended since then. It will return, because {name_of(previous)}"
+            " cannot repeat that. Do it again as soon as you have gone back:",
+        )
+        show(removals)
 
 
 def _confirm() -> None:
@@ -103,7 +128,7 @@ def _restore_and_start(previous: Path, backup: Path) -> None:
         _undo(previous)
         raise
 
-    show(restore_output)  # lists the open ballots, and the officers that the backup has reinstated
+    show(restore_output)  # lists the open ballots and the officers
     with suppress(Stop):  # `previous` is running, and its next restore or upgrade tries again
         databases.drop(REPLACED)
 

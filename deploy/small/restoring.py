@@ -12,10 +12,10 @@ from zipfile import BadZipFile
 from rich.filesize import decimal
 
 from deploy.backups.backup_file import REVISIONS, BackupFile
-from deploy.backups.deletion_list import DELETION_LIST_NAME
+from deploy.backups.deletion_list import DELETIONS
 from deploy.backups.sign_in import unpack
 from deploy.files import parse_env
-from deploy.small import answers, backups, databases, deletions, settings, standby, starting
+from deploy.small import answers, backups, databases, lists, settings, standby, starting
 from deploy.small.databases import NEW, REPLACED, UNMIGRATED
 from deploy.small.prompts import ask
 from deploy.small.sftp_folder import SftpFolder
@@ -64,7 +64,7 @@ def restore(file: Path | None, env: Path | None, sign_in: Path | None, options: 
             raise Stop("未作任何更改。", "Nothing was changed.")
 
         with server_lock():
-            _gather_deletions(file)
+            _gather_lists(file)
             _replace_data(
                 backup,
                 saved_settings,
@@ -99,14 +99,12 @@ def _replace_data(
     databases.drop(NEW, REPLACED, UNMIGRATED)  # leftovers of a killed command
     try:
         gongyue = partial(as_administrator, settings=databases.settings_for_new(new_settings))
-        # `gongyue restore` applies the deletion list that it finds beside the backup.
-        _copy_deletion_list(backup)
-        restore_output = gongyue("restore", backup, *options)
-        _back_up_current_data()
-        gongyue("repeat-deletions", _copy_deletion_list(backup))  # deletions since the last backup
+        restore_output = gongyue("restore", backup, "--lists-follow", *options)
+        _back_up_current_data()  # which also completes the lists
 
         run("systemctl", "stop", "gongyue")
         try:
+            repeat_output = gongyue("repeat-deletions", _copy_lists(backup))
             with nullcontext() if is_own else standby.entering():
                 databases.swap(incoming=NEW, outgoing=REPLACED)
             if is_other_installation:
@@ -118,7 +116,8 @@ def _replace_data(
     finally:
         databases.drop(NEW, REPLACED)
 
-    show(restore_output)  # lists the open ballots, and the officers that the backup has reinstated
+    show(restore_output)  # lists the open ballots
+    show(repeat_output)
 
 
 def restore_into_new_databases(file: Path, release: Path) -> str:
@@ -127,22 +126,21 @@ def restore_into_new_databases(file: Path, release: Path) -> str:
         backup = shutil.copyfile(file, Path(name, "backup.zip"))
         for path in (backup.parent, backup):
             shutil.chown(path, ADMINISTRATOR)
-        _copy_deletion_list(backup)
+        _copy_lists(backup)
 
         new_settings = databases.settings_for_new(settings.read())
         return as_administrator("restore", backup, settings=new_settings, release=release)
 
 
-def _gather_deletions(file: Path | None) -> None:
-    """Merge the deletion lists next to ``file`` and in the SFTP folder into this server's deletion list.
+def _gather_lists(file: Path | None) -> None:
+    """Merge the lists of deletions and removals next to ``file`` and in the SFTP folder into this server's.
 
     If a list is damaged or cannot be downloaded, the user is asked whether to continue.
     """
     BACKUPS.mkdir(mode=0o700, exist_ok=True)
-    local_lists = [backups.DELETIONS, *(file.parent.glob("deletions*.jsonl") if file else ())]
-    merges = [partial(deletions.merge_lists, backups.DELETIONS, local_lists)]
+    merges = [partial(lists.merge, BACKUPS, [BACKUPS, file.parent] if file else [BACKUPS])]
     if sftp_folder := SftpFolder.of(settings.read(settings.SERVER_ENV_FILE)):
-        merges.append(partial(deletions.merge_remote_lists, backups.DELETIONS, sftp_folder))
+        merges.append(partial(lists.merge_remote, BACKUPS, sftp_folder))
 
     for merge in merges:
         try:
@@ -150,20 +148,17 @@ def _gather_deletions(file: Path | None) -> None:
         except Stop as error:
             show(str(error))
             if not ask(
-                "删除清单不完整，已删除的个人信息可能重新出现。仍然继续？",
-                "The deletion list is incomplete, so deleted personal data may reappear. Go on?",
+                "清单不完整，已删除的个人信息、已撤回的内容和已终止的权限可能恢复。仍然继续？",
+                "A list is incomplete, so deleted personal data, withdrawn content and ended access may return. Go on?",
                 answers.is_yes,
             ):
                 raise
 
 
-def _copy_deletion_list(backup: Path) -> Path:
-    """Copy this server's deletion list next to ``backup``, where the postgres user can read it, and return the copy."""
-    copy = backup.with_name(DELETION_LIST_NAME)
-    copy.unlink(missing_ok=True)
-    with copy.open("x", encoding="utf-8") as opened:
-        opened.writelines(f"{line}\n" for line in deletions.valid_lines(backups.DELETIONS))
-    return copy
+def _copy_lists(backup: Path) -> Path:
+    """Copy this server's lists next to ``backup``, where the postgres user can read them. Return the deletion list."""
+    lists.copy_valid_lines(BACKUPS, backup.parent)
+    return backup.with_name(DELETIONS.file_name)
 
 
 def _fetch(file: Path | None, copy: Path) -> str:

@@ -122,9 +122,9 @@ CustomWordingLookup = Callable[[Transaction, str], Awaitable[TemplateTexts | Non
 
 
 async def _is_recent_event(tx: Transaction) -> bool:
-    """Check whether the event being handled is younger than ``MAX_EVENT_AGE``. Event ids sort by time."""
+    """Check whether the event being handled is no repeat, and younger than ``MAX_EVENT_AGE``. Ids sort by time."""
     oldest = await machine_now(tx) - MAX_EVENT_AGE
-    return tx.event_id > min_id_at("evt", oldest)
+    return not tx.is_repeat and tx.event_id > min_id_at("evt", oldest)
 
 
 async def notify_of_event(
@@ -135,6 +135,8 @@ async def notify_of_event(
     Members and officers get a notice in their inbox. Recipients without an inbox get an e-mail instead, if
     ``sends_mail`` is true.
     """
+    if tx.is_repeat:
+        return
     if isinstance(event, ConventionPromulgated) and event.is_repeat:
         return  # the amendment has had its notice, and neither its words nor its day have changed
 
@@ -221,6 +223,9 @@ async def _send_webhooks(tx: Transaction, events: Sequence[Any]) -> None:
 
     Changes that the roster has already seen are skipped, so that rebuilding the roster does not send them again.
     """
+    if tx.is_repeat:
+        return
+
     roster_version = await highest_version(tx)
     unseen = [
         event
@@ -255,7 +260,7 @@ async def _apply_to_roster(
         await unmute_rejoined(tx, [accession.register_version for accession in accessions])
         await report_missed_members(tx, accessions)
 
-    if issuer is not None:
+    if issuer is not None and not tx.is_repeat:
         await email_mandate_changes(tx, unseen, issuer, sender or "")
 
 

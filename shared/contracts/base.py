@@ -119,7 +119,8 @@ class Envelope(BaseModel):
     """The CloudEvents 1.0 envelope of an event.
 
     ``sequence`` numbers the events of an aggregate without gaps. ``follows`` is set only on replayed events. It is the
-    sequence number of the previous event in the replay, because a replay may skip events.
+    sequence number of the previous event in the replay, because a replay may skip events. ``isrepeat`` is set if
+    a restore has repeated the change, which was announced when it was first made.
     """
 
     model_config = ConfigDict(frozen=True, extra="ignore")
@@ -139,6 +140,7 @@ class Envelope(BaseModel):
     traceparent: Annotated[str, StringConstraints(max_length=64)] | None = None
     requestid: Annotated[str, StringConstraints(max_length=64)] | None = None
     follows: Annotated[str, StringConstraints(pattern=r"^\d{12}$")] | None = None
+    isrepeat: bool | None = None
     data: dict[str, Any]
 
     @property
@@ -159,6 +161,7 @@ def envelope(
     time: datetime,
     requestid: str | None = None,
     traceparent: str | None = None,
+    is_repeat: bool = False,
 ) -> Envelope:
     """Wrap ``event`` in a CloudEvents envelope."""
     return Envelope(
@@ -172,5 +175,6 @@ def envelope(
         dataclassification=event.classification,
         requestid=requestid,
         traceparent=traceparent,
+        isrepeat=is_repeat or None,
         data=event.model_dump(mode="json"),
     )

@@ -1,7 +1,8 @@
 """Connection wrappers for running SQL: ``Reader`` for plain reads, and ``Transaction`` for writes and the outbox."""
 
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from datetime import date, datetime
 from functools import cache, lru_cache
 from typing import Any, NamedTuple
@@ -116,6 +117,7 @@ class Transaction(Reader):
     - ``wakes``: the topics whose workers are woken after the commit.
     - ``event_id``: the id of the event being handled, if any.
     - ``event_time``: the time at which that event was published.
+    - ``is_repeat``: whether a change that a restore had undone is being repeated. Its events cause no notice.
     - ``approval_request``: set by ``require_approval`` if a second officer must approve. The transaction is then never
       committed.
     - ``approval``: the second officer's approval, if given.
@@ -124,6 +126,7 @@ class Transaction(Reader):
     now: datetime
     event_id: str = ""
     event_time: datetime | None = None
+    is_repeat: bool = False
     approval_request: RequiredApproval | None = None
     approval: ApprovalRequest | None = None
 
@@ -152,6 +155,15 @@ class Transaction(Reader):
     def savepoint(self) -> AsyncTransaction:
         """Return a context manager for a savepoint. If the block raises, only its changes are rolled back."""
         return self._connection.begin_nested()
+
+    @contextmanager
+    def repeating(self) -> Iterator[None]:
+        """Mark the events that the block publishes, and those that follow from them, as repeats."""
+        self.is_repeat = True
+        try:
+            yield
+        finally:
+            self.is_repeat = False
 
     async def rollback(self) -> None:
         """Roll back the transaction, releasing all locks. The next statement begins a new transaction."""
@@ -191,6 +203,7 @@ class Transaction(Reader):
                 time=self.now,
                 requestid=request_id.get(),
                 traceparent=traceparent.get(),
+                is_repeat=self.is_repeat,
             )
             for event, sequence in zip(events, sequences, strict=True)
         ]

@@ -8,6 +8,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
+from itertools import groupby
 from typing import Any, TypeAlias
 
 from sqlalchemy import text
@@ -66,6 +67,11 @@ class IncomingEvent:
         """The parsed message."""
         parsed: dict[str, Any] = json.loads(self.body)
         return parsed
+
+    @property
+    def is_repeat(self) -> bool:
+        """Whether a restore has repeated the change that the event describes."""
+        return bool(self.envelope.get("isrepeat"))
 
     @property
     def aggregate(self) -> Aggregate:
@@ -160,6 +166,13 @@ class EventDispatcher:
         """Run the handlers for ``events`` in order. Exceptions propagate, so that the transaction is rolled back."""
         parsed = [(row, event) for row in events if (event := self._parse_event(row)) is not None]
 
+        for is_repeat, group in groupby(parsed, key=lambda pair: pair[0].is_repeat):
+            tx.is_repeat = is_repeat
+            await self._dispatch_parsed(tx, list(group))
+
+    async def _dispatch_parsed(
+        self, tx: Transaction, parsed: Sequence[tuple[IncomingEvent, Event]]
+    ) -> None:
         # Handlers with `at_once` run first, and get all their events in one call.
         batches: dict[EventHandler, list[Event]] = defaultdict(list)
         for _, event in parsed:
@@ -309,6 +322,7 @@ async def _run_handlers(
     tx: Transaction, row: IncomingEvent, event: Event, handlers: Sequence[EventHandler]
 ) -> None:
     tx.event_id = row.event_id
+    tx.is_repeat = row.is_repeat
     tx.event_time = datetime.fromisoformat(row.envelope["time"])
     for handler in handlers:
         await handler.handle(tx, [event])

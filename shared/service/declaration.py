@@ -58,6 +58,7 @@ from shared.stores import acts, calendars, document_numbers
 from shared.stores.approvals import pending
 from shared.stores.approvals.pending import call_authority, lapse_pending, next_lapse_at
 from shared.stores.officers import disclaimers, officers
+from shared.stores.removals import RemovalKind
 from shared.stores.roster import roster
 from shared.stores.roster.check import ROSTER_GAUGES, check_roster
 from shared.stores.roster.mandates import Represented
@@ -94,6 +95,7 @@ class Service:
       failure.
     - ``repeat_deletions``: deletes personal data again after a backup is restored, given the entries of the deletion
       list.
+    - ``removal_kinds``: the kinds of blocked content and ended access that a restore must not bring back.
     - ``note_data_loss``: is told that recent changes may be lost, before the service starts again. It returns lines for
       the operator.
     """
@@ -125,6 +127,7 @@ class Service:
     repeat_deletions: Callable[[Transaction, Sequence[ListedDeletion]], Awaitable[int]] | None = (
         None
     )
+    removal_kinds: Sequence[RemovalKind] = ()
     note_data_loss: Callable[[Transaction], Awaitable[Sequence[str]]] | None = None
 
     @property

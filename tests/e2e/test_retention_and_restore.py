@@ -4,18 +4,17 @@ This applies both to expired data and to data that was deleted on request.
 """
 
 import asyncio
-from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
 from pathlib import Path
 
 import pytest
 
 from deploy.backups import archive
-from deploy.backups.deletion_list import DELETION_LIST_NAME
-from deploy.demo.caller import Caller, path_of
-from deploy.trial.suite import SERVICES, EmbeddedSuite, prepare, serving
+from deploy.backups.deletion_list import DELETIONS
+from deploy.demo.caller import path_of
+from deploy.trial.suite import SERVICES
 from shared.kernel.actor import Role
 from tests.support.deployment.commands import run_gongyue
+from tests.support.deployment.restarting import command_settings, running, urls_of
 from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
 from tests.support.membership.personal_data_search import find_traces
@@ -38,26 +37,9 @@ PERSONAL = {REQUESTER_NAME, NAME, INVITED, ADDRESS, PHONE, APPLIED_WITH, PAPER}
 ANY = {"If-Match": "*"}
 
 
-@asynccontextmanager
-async def running(postgres: TestPostgres, keys: Path) -> AsyncIterator[tuple[Suite, EmbeddedSuite]]:
-    """Run the suite on the existing databases."""
-    made = await asyncio.to_thread(prepare, postgres.server, port=0, keys=keys)
-    async with serving(made), made.client() as http:
-
-        async def advance(days: int) -> None:
-            token = made.issuer.token(sub="dev:operator", roles=[Role.OPERATOR])
-            await Caller(http, token).post("/v1/test-clock", {"days": days})
-
-        yield Suite(http, made.issuer, advance), made
-
-
 async def stored_personal_values(postgres: TestPostgres) -> set[str]:
     """Return the values in ``PERSONAL`` that occur anywhere in the databases."""
     return {value for value in PERSONAL if await find_traces(urls_of(postgres), value)}
-
-
-def urls_of(postgres: TestPostgres) -> dict[str, str]:
-    return {name: postgres.server.url(name, name) for name in SERVICES}
 
 
 async def create_personal_data(
@@ -220,8 +202,7 @@ async def test_personal_data_is_deleted_when_due_and_stays_deleted_after_a_resto
     The older backup has all that data. The newer backup writes the list of deletions into the same folder. After the
     older backup is restored, the data must be deleted again, without blocking a contact address that is entered later.
     """
-    urls = {f"{name.upper()}_DATABASE_URL": url for name, url in urls_of(postgres).items()}
-    urls["GONGYUE_DATABASE_ADMINISTRATOR_URL"] = postgres.server.url().replace("+asyncpg", "")
+    urls = command_settings(postgres)
     await asyncio.to_thread(postgres.server.drop_databases, SERVICES)
     async with mailbox() as mails:
         monkeypatch.setenv("NOTIFICATIONS_SMTP_URL", mails.url)
@@ -249,7 +230,7 @@ async def test_personal_data_is_deleted_when_due_and_stays_deleted_after_a_resto
 
                 await issue_circular(scenario, postgres, mails, "office@unit.example")
                 await run_gongyue("backup", str(tmp_path / "newer.zip"), settings=urls)
-        assert_the_deletion_list_has_no_personal_data(tmp_path / DELETION_LIST_NAME)
+        assert_the_deletion_list_has_no_personal_data(tmp_path / DELETIONS.file_name)
 
         await asyncio.to_thread(postgres.server.drop_databases, SERVICES)
         await run_gongyue("restore", str(tmp_path / "older.zip"), "--other-keys", settings=urls)

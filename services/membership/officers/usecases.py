@@ -89,8 +89,7 @@ class OfficerActions:
         """
         officers = await lock_officers(self.tx)
         before = find_officer(officers, officer_id)
-        roles = None if before.roles is None else frozenset[Role]()
-        after = replace(before, roles=roles, only_case=None)
+        after = _dismissed(before)
         return await self._apply_change(before, after, officers, Text("为{}办理离任", "Remove {}"))
 
     def _with_office(self, officer: Officer, office: OfficerAssignment) -> Officer:
@@ -145,6 +144,23 @@ async def sync_officers_from_settings(
         await _save_and_publish(tx, before, before.with_settings(named), changed_in)
 
 
+async def repeat_departure(
+    tx: Transaction, officer: Officer, departures: int, named: RolesByAddress
+) -> None:
+    """Remove an officer whom a restore has brought back, and set the number of ``departures``.
+
+    The officer's entry in ``GONGYUE_OFFICERS`` (``named``) counts as read, so that the next start does not undo this.
+    """
+    set_as = officer.with_settings(named).set_as or officer.set_as
+    after = replace(_dismissed(officer), set_as=set_as, departures=departures)
+    await _save_and_publish(tx, officer, after, changed_in=None)
+
+
+def _dismissed(officer: Officer) -> Officer:
+    roles = None if officer.roles is None else frozenset[Role]()
+    return replace(officer, roles=roles, only_case=None)
+
+
 def find_officer(officers: Sequence[Officer], officer_id: str) -> Officer:
     """Return the officer with this id from ``officers``. Raises ``NotFound``."""
     for officer in officers:
@@ -181,15 +197,15 @@ async def _save_and_publish(
 ) -> Officer:
     """Save a changed officer with a new version, publish the change to the other services, and return the officer.
 
-    ``changed_in`` is ``page``, ``settings``, or None for the initial officers, about whom no notice is sent.
+    ``changed_in`` is ``page``, ``settings``, or None if no notice is sent, as about the initial officers.
     """
     if before == after:
         return after
 
     after = replace(after, version=after.version + 1)
-    if before.is_in_office and not after.is_in_office:
-        # Counting the departure invalidates the officer's authenticator app.
-        after = replace(after, departures=after.departures + 1)
+    if (before.is_in_office and not after.is_in_office) or _has_left_only_case(before, after):
+        # Counting the departure invalidates the officer's authenticator app, and lets a restore repeat it.
+        after = replace(after, departures=max(after.departures, before.departures + 1))
     await save_officer(tx, after)
     if before.has(Role.REGISTRAR) and not after.has(Role.REGISTRAR):
         await invalidate_unapproved_codes(tx, after.subject)
@@ -210,6 +226,11 @@ async def _save_and_publish(
             )
         )
     return after
+
+
+def _has_left_only_case(before: Officer, after: Officer) -> bool:
+    """Check whether an external person has lost all that Gongyue gave them, also with an external identity provider."""
+    return before.only_case is not None and not (after.only_case or after.roles)
 
 
 async def report_code(

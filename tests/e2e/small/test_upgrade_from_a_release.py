@@ -11,6 +11,7 @@ from services.signin.signer import Signer
 from shared.kernel.actor import Role
 from shared.settings import OWN_ISSUER
 from tests.e2e.small.backup_sources import CSV
+from tests.e2e.small.mistakes import TITLE, Mistakes
 from tests.e2e.small.office import (
     CHINESE,
     CONFIRM,
@@ -32,6 +33,7 @@ from tests.support.eventually import eventually
 pytestmark = pytest.mark.timeout(3600)
 
 KEY_FILE = "var/lib/gongyue/keys/issuer.json"
+BACKUPS = "var/backups/gongyue"
 UPGRADE = "sudo gongyue-server upgrade"
 BACK_IN_A_TERMINAL = "script --quiet --return --command 'sudo gongyue-server back' /dev/null"
 KILL_UPGRADE = "sudo systemctl kill --signal KILL upgrade"
@@ -57,6 +59,7 @@ class Register:
         self._office = office
         self._signer = Signer(office.server.root / KEY_FILE, issuer=OWN_ISSUER)
         self._imports = 0
+        self.mistakes = Mistakes(office.http, self._signer.token, LI)
 
     async def add_entries(self):
         self._imports += 1
@@ -251,6 +254,9 @@ async def assert_back_restores_the_backup_and_saves_later_entries(office, regist
     screen = await office.run(BACK_IN_A_TERMINAL, [CONFIRM])
 
     assert re.search(r"restores the backup of \d{4}-\d\d-\d\d \d\d:\d\d", screen)
+    before_the_question = screen.partition("Go on?")[0]
+    assert "Ended mandates: 1" in before_the_question
+    assert TITLE in before_the_question
     await register.assert_runs("first", state)
     assert await count_databases(office) == 4
     return re.search(r"has been saved to (\S+\.zip)", screen)[1]
@@ -272,10 +278,28 @@ async def assert_back_keeps_all_data_if_the_schemas_are_equal(office, register):
     await register.assert_runs("today", latest)
 
 
+async def back_up_two_mistakes(office, register):
+    """Send a circular with a phone number, give a person access, and return the path of a backup of that."""
+    await register.add_entries()
+    await register.mistakes.make()
+    await office.run("sudo gongyue-server backup")
+    return f"/{BACKUPS}/{max((office.server.root / BACKUPS).glob('gongyue-*.zip')).name}"
+
+
+async def assert_restoring_undoes_neither_a_block_nor_a_removal(office, register, older_backup):
+    screen = await office.run(f"sudo gongyue-server restore {older_backup}", [CONFIRM])
+
+    assert "Withdrawn texts of circulars: 1" in screen
+    assert "Needs an access code" in screen
+    await register.mistakes.assert_are_corrected()
+
+
 @pytest.mark.deploy
 async def test_going_back_across_a_migration_asks_and_saves_the_later_entries(newest_release):
     office, register = newest_release
+    older_backup = await back_up_two_mistakes(office, register)
     before = await assert_the_upgrade_keeps_the_data(office, register, "today")
+    await register.mistakes.correct()
     later = await register.add_entries()
 
     await assert_back_changes_nothing_without_consent(office, register, later)
@@ -288,6 +312,7 @@ async def test_going_back_across_a_migration_asks_and_saves_the_later_entries(ne
     await register.assert_runs("today", later)
 
     await assert_back_keeps_all_data_if_the_schemas_are_equal(office, register)
+    await assert_restoring_undoes_neither_a_block_nor_a_removal(office, register, older_backup)
 
 
 async def assert_the_night_upgrades_and_keeps_the_data(office, officer):

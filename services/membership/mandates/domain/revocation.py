@@ -37,7 +37,7 @@ def revoke(
 
     Raises ``MandateUnknown``, ``MandateOver``, ``ParticularsNotValid`` or ``SecondRegistrarNeeded``.
     """
-    *later, mandate = _revoked_together(unit, mandate_id, at.now)
+    *later, mandate = revoked_together(unit, mandate_id, at.now)
     problems = tuple(check_name("evidence", revocation.evidence))
     if problems:
         raise ParticularsNotValid(problems)
@@ -57,7 +57,7 @@ def revoke(
 
 def retract_revocation(unit: Member, mandate_id: str, now: datetime) -> None:
     """Drop a revocation that awaits approval. Raises ``MandateUnknown``, ``MandateOver`` or ``NoRevocationPending``."""
-    *later, mandate = _revoked_together(unit, mandate_id, now)
+    *later, mandate = revoked_together(unit, mandate_id, now)
     if mandate.revocation is None:
         raise NoRevocationPending
 
@@ -72,7 +72,7 @@ def is_revocable(unit: Member, mandate: Mandate, now: datetime) -> bool:
     return is_of_membership and not mandate.is_over_at(now)
 
 
-def _revoked_together(unit: Member, mandate_id: str, now: datetime) -> list[Mandate]:
+def revoked_together(unit: Member, mandate_id: str, now: datetime) -> list[Mandate]:
     """Return the mandates that a revocation ends. The one with this id comes last."""
     mandate = next((mandate for mandate in unit.mandates if mandate.id == mandate_id), None)
     if mandate is None:

@@ -62,12 +62,23 @@ async def block_text(
         for edition in editions
         if edition.content.body == circular.content.body and not edition.is_text_blocked
     ]
+    await erase_texts(tx, editions, affected, reasons)
+
+    files = await _erase_files(tx, circular, editions, document_ids, reasons)
+    await _finish_blocking(tx, circular, [_Erasure(None, affected), *files], reasons)
+    return circular
+
+
+async def erase_texts(
+    tx: Transaction, editions: Sequence[Circular], affected: Sequence[Circular], reasons: str
+) -> None:
+    """Erase the text that the ``affected`` among a circular's ``editions`` share. The caller saves them."""
     # The API responses that are stored for idempotent retries contain the text too.
     await blocking.erase_responses(
         tx,
         editions=[edition.id for edition in editions],
         erased=[edition.id for edition in affected],
-        text=circular.content.body,
+        text=affected[0].content.body,
         placeholder=blocked_text_placeholder(reasons),
     )
 
@@ -83,10 +94,6 @@ async def block_text(
         edition.block_text(reasons, tx.now)
         await blocking.erase_text(tx, edition.id, placeholder=edition.content.body)
         await erase_slip(tx, edition.id)
-
-    files = await _erase_files(tx, circular, editions, document_ids, reasons)
-    await _finish_blocking(tx, circular, [_Erasure(None, affected), *files], reasons)
-    return circular
 
 
 async def block_document(
@@ -123,12 +130,12 @@ async def _erase_files(
         else:
             file = await CIRCULAR_FILES.get(tx, document_id, circular_id=circular.id)
             erasures.append(
-                _Erasure(file.title, await _erase_copies(tx, editions, file.sha256, reasons))
+                _Erasure(file.title, await erase_copies(tx, editions, file.sha256, reasons))
             )
     return erasures
 
 
-async def _erase_copies(
+async def erase_copies(
     tx: Transaction, editions: Sequence[Circular], sha256: str, reasons: str
 ) -> list[Circular]:
     """Erase the files with this hash, and return the editions that had one."""
@@ -309,6 +316,9 @@ async def email_correction_to_former_members(tx: Transaction, event: Event) -> N
 
     The e-mail goes to each former member's last contact address.
     """
+    if tx.is_repeat:
+        return
+
     # An erratum goes to the recipients of the bulletin that it corrects. The other events name their recipients.
     wrong_bulletins = None
     if isinstance(event, BulletinPublished):

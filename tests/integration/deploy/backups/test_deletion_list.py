@@ -1,21 +1,25 @@
-"""The deletion list, next to the backups and in a small server's off-site storage, and the retention of backups."""
+"""The lists of deletions and removals, next to the backups and in a small server's off-site storage, and the retention of backups."""
 
 import asyncio
 import json
 import os
+from collections.abc import Callable
 from dataclasses import replace
 from datetime import date, timedelta
 from pathlib import Path
 from shutil import copyfile
+from typing import Any
 from zipfile import ZipFile, ZipInfo
 
 import pytest
 from typer.testing import CliRunner
 
 from deploy.backups.backup_file import REVISIONS, backup_date, older_than
-from deploy.backups.deletion_list import DELETION_LIST_NAME, add, lines_in, read
+from deploy.backups.deletion_list import DELETIONS
+from deploy.backups.list_files import ListFormat, add, lines_in
+from deploy.backups.removal_list import REMOVALS
 from deploy.cli import app
-from deploy.small import deletions
+from deploy.small import lists
 from deploy.small.sftp_folder import SftpFolder
 from deploy.small.system import Stop
 from shared.kernel.ids import new_id
@@ -41,6 +45,10 @@ def a_line() -> str:
     return json.dumps({"kind": "application", "id": new_id("app"), "version": 0})
 
 
+def a_removal(kind: str = "mandate", **fields: object) -> str:
+    return json.dumps({"kind": kind, "id": new_id("rep"), "at": "2020-01-01T00:00:00Z"} | fields)
+
+
 def gongyue(*arguments: object) -> str:
     done = CliRunner().invoke(app, [str(one) for one in arguments])
     assert done.exit_code == 0, done.output
@@ -49,9 +57,9 @@ def gongyue(*arguments: object) -> str:
 
 def assert_backup_reports_a_damaged_list(folder: Path) -> None:
     folder.mkdir()
-    (folder / DELETION_LIST_NAME).write_text("?")
+    (folder / DELETIONS.file_name).write_text("?")
 
-    assert f"line 1 of {DELETION_LIST_NAME} is damaged" in gongyue("backup", folder / "new.zip")
+    assert f"line 1 of {DELETIONS.file_name} is damaged" in gongyue("backup", folder / "new.zip")
 
 
 def record_a_contacts_deletion(url: str) -> None:
@@ -88,7 +96,7 @@ def assert_forgotten_deletions_are_repeated_or_deferred_again(url: str, file: Pa
 def test_backup_appends_to_the_deletion_list_and_deletions_are_replayed_once(
     populated_databases: DatabaseUrls, tmp_path: Path
 ) -> None:
-    url, file, earlier = populated_databases["membership"], tmp_path / DELETION_LIST_NAME, a_line()
+    url, file, earlier = populated_databases["membership"], tmp_path / DELETIONS.file_name, a_line()
     file.write_bytes(f"{earlier}\r\n\r\n".encode("utf-8-sig"))  # as saved by a Windows editor
     record_a_contacts_deletion(url)
     record_a_deferred_deletion(url)
@@ -130,7 +138,7 @@ def restored_url(populated_databases: DatabaseUrls, tmp_path: Path) -> str:
 def test_listed_contact_is_erased_again_although_its_version_is_recorded_as_deleted(
     restored_url: str, tmp_path: Path
 ) -> None:
-    assert "repeated: 1" in gongyue("repeat-deletions", tmp_path / DELETION_LIST_NAME)
+    assert "repeated: 1" in gongyue("repeat-deletions", tmp_path / DELETIONS.file_name)
     assert query_int(restored_url, EMPTIED) == 1, "the contact's address must be erased"
 
 
@@ -138,7 +146,7 @@ def test_register_version_reused_after_a_restore_does_not_delete_another_contact
     restored_url: str, tmp_path: Path
 ) -> None:
     """The listed contact has the same version as the stored one, but was entered at another time."""
-    file = tmp_path / DELETION_LIST_NAME
+    file = tmp_path / DELETIONS.file_name
     (line,) = map(json.loads, lines_in(file))
     file.write_text(json.dumps(line | {"entered_at": "2020-01-01T00:00:00Z"}))
     forget_all_deletions(restored_url)
@@ -151,27 +159,63 @@ def test_damaged_list_aborts_a_restore_and_a_missing_list_is_reported(
     empty_databases: DatabaseUrls, tmp_path: Path
 ) -> None:
     file = copyfile(BACKUP_FILE, tmp_path / "old.zip")
-    (tmp_path / DELETION_LIST_NAME).write_text(f"{a_line()}\n{a_line()[:30]}")
+    (tmp_path / DELETIONS.file_name).write_text(f"{a_line()}\n{a_line()[:30]}")
     refused = restore(file)
     assert refused.exit_code == 1
-    assert f"Nothing was done: line 2 of {DELETION_LIST_NAME} is damaged" in refused.output
+    assert f"Nothing was done: line 2 of {DELETIONS.file_name} is damaged" in refused.output
     assert query_int(empty_databases["membership"], COUNT_TABLES) == 0
-    (tmp_path / DELETION_LIST_NAME).unlink()
-    assert f"No {DELETION_LIST_NAME} lies beside the backup" in gongyue("restore", file)
+    (tmp_path / DELETIONS.file_name).unlink()
+    assert f"No {DELETIONS.file_name} lies beside the backup" in gongyue("restore", file)
 
 
-@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
-def test_truncated_list_in_a_windows_encoding_is_read_and_completed(
-    encoding: str, tmp_path: Path
+def test_list_in_utf_16_is_refused_with_the_cause_and_left_unchanged(tmp_path: Path) -> None:
+    file = tmp_path / DELETIONS.file_name
+    content = f"{a_line()}\r\n".encode("utf-16")
+    file.write_bytes(content)
+
+    with pytest.raises(ValueError, match=r"deletions\.jsonl is not in UTF-8"):
+        add(file, [a_line()])
+
+    assert file.read_bytes() == content
+
+
+@pytest.mark.usefixtures("populated_databases")
+def test_removal_of_a_later_release_is_reported_and_not_refused(tmp_path: Path) -> None:
+    file = tmp_path / REMOVALS.file_name
+    file.write_text(a_removal("later_kind"))
+
+    assert "later release can repeat these kinds: later_kind" in gongyue("repeat-deletions", file)
+
+
+def test_setting_that_appoints_an_officer_is_named_if_none_is_left(
+    populated_databases: DatabaseUrls, tmp_path: Path
 ) -> None:
-    file, first, second = tmp_path / DELETION_LIST_NAME, a_line(), a_line()
-    file.write_bytes(f"{first}\r\n{second[:-20]}".encode(encoding))
+    officer_id, file = new_id("ofc"), tmp_path / REMOVALS.file_name
+    execute_blocking(
+        populated_databases["membership"],
+        "DELETE FROM officers",
+        "INSERT INTO officers (id, subject, name, account, roles, version)"
+        f" VALUES ('{officer_id}', 'gongyue li', 'Li', 'li', '{{secretary}}', 1)",
+    )
+    file.write_text(a_removal("officer", id=officer_id, departures=1))
+
+    assert "add an address to GONGYUE_OFFICERS" in gongyue("repeat-deletions", file)
+
+
+@pytest.mark.usefixtures("populated_databases")
+def test_going_back_names_nothing_that_is_newer_than_the_backup() -> None:
+    assert gongyue("removed-since", "2000-01-01T00:00:00") == ""
+
+
+def test_truncated_list_with_a_byte_order_mark_is_read_and_completed(tmp_path: Path) -> None:
+    file, first, second = tmp_path / DELETIONS.file_name, a_line(), a_line()
+    file.write_bytes(f"{first}\r\n{second[:-20]}".encode("utf-8-sig"))
     add(file, [second])
-    assert (lines_in(file), len(read(file))) == ([first, second], 2)
+    assert (lines_in(file), len(DELETIONS.read(file))) == ([first, second], 2)
 
 
 def test_complete_line_is_retained_if_a_damaged_line_begins_with_it(tmp_path: Path) -> None:
-    file, complete = tmp_path / DELETION_LIST_NAME, a_line()
+    file, complete = tmp_path / DELETIONS.file_name, a_line()
     add(file, [complete])
 
     add(file, [complete + a_line()])  # two lines that have lost their line break
@@ -180,7 +224,7 @@ def test_complete_line_is_retained_if_a_damaged_line_begins_with_it(tmp_path: Pa
 
 
 def test_truncated_line_is_retained_if_no_new_line_completes_it(tmp_path: Path) -> None:
-    file, truncated, other = tmp_path / DELETION_LIST_NAME, a_line()[:-16], a_line()
+    file, truncated, other = tmp_path / DELETIONS.file_name, a_line()[:-16], a_line()
     file.write_text(truncated)
 
     add(file, [other])
@@ -189,10 +233,10 @@ def test_truncated_line_is_retained_if_no_new_line_completes_it(tmp_path: Path) 
 
 
 def test_blank_line_does_not_count_as_damage(tmp_path: Path) -> None:
-    file = tmp_path / DELETION_LIST_NAME
+    file = tmp_path / DELETIONS.file_name
     file.write_text(f"{a_line()}\n\n{a_line()}\n")
 
-    assert len(read(file)) == 2
+    assert len(DELETIONS.read(file)) == 2
 
 
 def a_zip(file: Path, day: date, entry: str = REVISIONS) -> Path:
@@ -221,37 +265,51 @@ def test_only_old_backups_are_deleted_and_only_after_a_successful_backup(tmp_pat
     assert failed.exit_code == 1
     assert (tmp_path / "old.zip").exists()
     gongyue("backup", tmp_path / "new.zip", "--keep-days", 30)
-    assert {file.stem for file in tmp_path.iterdir()} == {"first", "new", "young", "photos"}
+    assert {file.stem for file in tmp_path.glob("*.zip")} == {"first", "new", "young", "photos"}
 
 
-async def test_new_server_collects_the_deletion_lists_of_previous_servers(
-    offsite_storage: SftpFolder, tmp_path: Path
+def list_in(folder: Path, list_format: ListFormat[Any] = DELETIONS) -> Path:
+    folder.mkdir(exist_ok=True)
+    return folder / list_format.file_name
+
+
+@pytest.mark.parametrize(("list_format", "new_line"), [(DELETIONS, a_line), (REMOVALS, a_removal)])
+async def test_new_server_collects_the_lists_of_previous_servers(
+    offsite_storage: SftpFolder,
+    tmp_path: Path,
+    list_format: ListFormat[Any],
+    new_line: Callable[[], str],
 ) -> None:
-    lines = [a_line() for _ in range(3)]
+    lines = [new_line() for _ in range(3)]
     for mark, line in zip(("aaaaaa", "bbbbbb", "aaaaaa"), lines, strict=True):
-        add(tmp_path / mark, [line])
+        add(list_in(tmp_path / mark, list_format), [line])
         for _night in range(2):
-            await asyncio.to_thread(deletions.send, tmp_path / mark, offsite_storage, mark)
+            await asyncio.to_thread(lists.send, tmp_path / mark, offsite_storage, mark)
+    merged = list_in(tmp_path / "new", list_format)
+
+    await asyncio.to_thread(lists.merge_remote, merged.parent, offsite_storage)
+
     there = await asyncio.to_thread(offsite_storage.sizes)
-    assert there.keys() - {".", ".."} == {"deletions-aaaaaa-2.jsonl", "deletions-bbbbbb-1.jsonl"}
-    await asyncio.to_thread(deletions.merge_remote_lists, tmp_path / "new", offsite_storage)
-    assert sorted(lines_in(tmp_path / "new")) == lines
+    stem = list_format.stem
+    assert there.keys() - {".", ".."} == {f"{stem}-aaaaaa-2.jsonl", f"{stem}-bbbbbb-1.jsonl"}
+    assert sorted(lines_in(merged)) == lines
 
 
 async def test_truncated_remote_list_is_read_partially_and_uploaded_again(
     offsite_storage: SftpFolder, tmp_path: Path
 ) -> None:
     lines = {mark: [a_line(), a_line()] for mark in ("aaaaaa", "bbbbbb")}
+    merged = list_in(tmp_path / "new")
     for mark, (whole, cut) in lines.items():
-        add(tmp_path / mark, [whole, cut])
+        add(list_in(tmp_path / mark), [whole, cut])
         (tmp_path / "away" / f"deletions-{mark}-2.jsonl").write_text(f"{whole}\n{cut[:30]}")
     with pytest.raises(Stop, match="line 2 of deletions-"):
-        await asyncio.to_thread(deletions.merge_remote_lists, tmp_path / "new", offsite_storage)
-    assert sorted(lines_in(tmp_path / "new")) == [whole for whole, _ in lines.values()]
+        await asyncio.to_thread(lists.merge_remote, merged.parent, offsite_storage)
+    assert sorted(lines_in(merged)) == [whole for whole, _ in lines.values()]
     for mark in lines:
-        await asyncio.to_thread(deletions.send, tmp_path / mark, offsite_storage, mark)
-    await asyncio.to_thread(deletions.merge_remote_lists, tmp_path / "new", offsite_storage)
-    assert len(read(tmp_path / "new")) == 4
+        await asyncio.to_thread(lists.send, tmp_path / mark, offsite_storage, mark)
+    await asyncio.to_thread(lists.merge_remote, merged.parent, offsite_storage)
+    assert len(DELETIONS.read(merged)) == 4
 
 
 async def test_offsite_storage_supports_the_home_folder_and_gbk_file_names(

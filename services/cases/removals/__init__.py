@@ -1,0 +1,1 @@
+"""Blocked results and erased documents, which a restore must not bring back."""

@@ -1,0 +1,135 @@
+"""Ends mandates, voids codes, removes officers and rejects names again after a restore."""
+
+from collections.abc import Iterable, Sequence
+from functools import partial
+
+from services.membership.mandates.domain.claim_codes import is_represented
+from services.membership.mandates.domain.revocation import is_revocable, revoked_together
+from services.membership.mandates.usecases.representatives import mandate_of, record_removal
+from services.membership.members.domain.declared_names import NameStatus
+from services.membership.names.usecases import decide_name
+from services.membership.officers.store import lock_officers, read_officers
+from services.membership.officers.usecases import repeat_departure
+from services.membership.register.domain.particulars import particulars_row_on
+from services.membership.register.store import members
+from services.membership.register.usecases import lock_register
+from services.membership.removals import store
+from shared.db.transaction import Transaction
+from shared.kernel.actor import Actor, Role, Subject
+from shared.kernel.officer import RolesByAddress
+from shared.kernel.text import Text
+from shared.stores.removals import Removal, RemovalKind, Repeated
+
+OPERATOR = Actor(Subject("gongyue", "restore"), frozenset({Role.OPERATOR}))
+
+NO_OFFICER_LEFT = Text(
+    "已没有工作人员。请在 GONGYUE_OFFICERS 中添加一个邮箱，或更改其中某人的职务，然后启动服务。"
+    "小型服务器请运行：sudo gongyue-server change officers",
+    "No officer is left. To appoint one, add an address to GONGYUE_OFFICERS or change its roles there, and start the"
+    " services. On a small server, run: sudo gongyue-server change officers",
+)
+
+
+def removal_kinds(named_officers: RolesByAddress) -> list[RemovalKind]:
+    """Return the service's kinds of removal. ``named_officers`` is the setting ``GONGYUE_OFFICERS``."""
+    return [
+        RemovalKind(
+            name="mandate",
+            title=Text("已终止的授权", "Ended mandates"),
+            query=store.ENDED_MANDATES,
+            repeat=end_mandates,
+        ),
+        RemovalKind(
+            name="code",
+            title=Text("已失效的启用码和邀请", "Void access codes and invitations"),
+            query=store.VOID_CODES,
+            repeat=void_codes,
+        ),
+        RemovalKind(
+            name="officer",
+            title=Text("已离任的工作人员", "Removed officers"),
+            query=store.REMOVED_OFFICERS,
+            repeat=partial(remove_officers, named=named_officers),
+        ),
+        RemovalKind(
+            name="name",
+            title=Text("已驳回的单位名称", "Rejected names of members"),
+            query=store.REJECTED_NAMES,
+            repeat=reject_names,
+        ),
+    ]
+
+
+async def end_mandates(tx: Transaction, listed: Sequence[Removal]) -> Repeated:
+    """End each listed mandate by a new register change, as a revocation does, even if it is its member's last.
+
+    The earliest ends first, so that cancelling a successor's mandate does not renew a listed predecessor's.
+    """
+    member_ids = await store.members_of_unended_mandates(tx, {removal.id for removal in listed})
+    if not member_ids:
+        return Repeated([])
+
+    register = await lock_register(tx)  # the terminations that this applies are no repeats
+    with tx.repeating():
+        for mandate_id, member_id in member_ids.items():
+            member = await members.lock_member(tx, member_id)
+            mandate = mandate_of(member, mandate_id)
+            if not is_revocable(member, mandate, tx.now):  # it has ended with an earlier one
+                continue
+
+            facts = member.end_mandates(revoked_together(member, mandate_id, tx.now), tx.now)
+            kept = max(removal.keep_webhooks for removal in listed if removal.id == mandate_id)
+            await record_removal(
+                tx, register, member, OPERATOR, mandate, facts=facts, keep_webhooks=kept
+            )
+
+    ended = [removal for removal in listed if removal.id in member_ids]
+    return Repeated(ended, await _needed_access_codes(tx, member_ids.values()))
+
+
+async def void_codes(tx: Transaction, listed: Sequence[Removal]) -> Repeated:
+    member_ids = await store.void_codes(tx, {removal.id for removal in listed})
+
+    voided = [removal for removal in listed if removal.id in member_ids]
+    return Repeated(voided, await _needed_access_codes(tx, member_ids.values()))
+
+
+async def _needed_access_codes(tx: Transaction, member_ids: Iterable[str]) -> list[Text]:
+    """Name those of the members for which nobody can appoint representatives."""
+    names = [
+        particulars_row_on(tx.today, member.particulars).particulars.legal_name_zh
+        for member in (await members.get_members(tx, list(member_ids))).values()
+        if member.is_member and not is_represented(member, tx.now)
+    ]
+    return [Text(f"需要启用码：{name}", f"Needs an access code: {name}") for name in sorted(names)]
+
+
+async def remove_officers(
+    tx: Transaction, listed: Sequence[Removal], named: RolesByAddress
+) -> Repeated:
+    """Remove each officer whose record lacks a listed departure. A later appointment in the backup stays."""
+    officers = {officer.id: officer for officer in await lock_officers(tx)}
+
+    removed = []
+    with tx.repeating():
+        for removal in sorted(listed, key=lambda removal: removal.departures, reverse=True):
+            officer = officers.pop(removal.id, None)
+            if officer and officer.departures < removal.departures:
+                await repeat_departure(tx, officer, removal.departures, named)
+                if officer.is_in_office:
+                    removed.append(removal)
+
+    has_staff = any(officer.roles is None or officer.roles for officer in await read_officers(tx))
+    return Repeated(removed, [NO_OFFICER_LEFT] if removed and not has_staff else [])
+
+
+async def reject_names(tx: Transaction, listed: Sequence[Removal]) -> Repeated:
+    unchecked = await store.unchecked_names(tx, {removal.id for removal in listed})
+    if not unchecked:
+        return Repeated([])
+
+    await lock_register(tx)  # the terminations that this applies are no repeats
+    with tx.repeating():
+        for name_id in unchecked:
+            await decide_name(tx, name_id, NameStatus.REJECTED, OPERATOR)
+    return Repeated([removal for removal in listed if removal.id in unchecked])
