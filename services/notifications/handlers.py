@@ -95,8 +95,11 @@ from shared.contracts.membership_systems import PersonLeft, SystemDisconnected
 from shared.contracts.notifications import (
     CircularBlocked,
     CircularCorrected,
+    ForwardingMarkedInError,
     PetitionAdvanced,
     PetitionCorrected,
+    PetitionMarkedInError,
+    RepliesForwarded,
 )
 from shared.contracts.pending import PendingActAdvanced
 from shared.db.transaction import Transaction
@@ -283,7 +286,7 @@ async def notify_of_expired_mandate(
 async def notify_former_members(
     tx: Transaction, event: Event, *, issuer: Issuer | None, sender: str
 ) -> None:
-    """E-mail news of a petition or a case to the last contact address of a former member."""
+    """E-mail news of a petition, a case or a forwarded reply to the last contact address of a former member."""
     if await _is_recent_event(tx):
         await email_former_members(tx, event, issuer, sender)
 
@@ -389,7 +392,15 @@ def handlers(
             each(email_correction_to_former_members),
         )
         on(
-            [PetitionAdvanced, PetitionCorrected, MatterUpdated, ResultPublished],
+            [
+                PetitionAdvanced,
+                PetitionCorrected,
+                PetitionMarkedInError,
+                RepliesForwarded,
+                ForwardingMarkedInError,
+                MatterUpdated,
+                ResultPublished,
+            ],
             each(partial(notify_former_members, issuer=issuer, sender=sender)),
         )
 

@@ -15,6 +15,7 @@ from services.notifications.circulars.domain.circular import (
     Circular,
     CircularCategory,
 )
+from services.notifications.circulars.domain.forwarding import ForwardingErrorMark, ReplyForwarding
 from services.notifications.circulars.domain.lifecycle import CircularAction, CircularStatus
 from services.notifications.circulars.errors import (
     AcknowledgeByTooEarly,
@@ -22,9 +23,13 @@ from services.notifications.circulars.errors import (
     AudienceKindFixed,
     ContentBlocked,
     CorrectionOpen,
+    ForwardingDayImpossible,
+    ForwardingRecorded,
+    ForwardingUnknown,
     IssueTimeNotAhead,
     NamedUnitsNotMembers,
     NobodyMissed,
+    NoRepliesToForward,
     RemindedToday,
     RewordingUnknown,
     RosterNotReady,
@@ -43,11 +48,15 @@ from services.notifications.circulars.schemas.circulars import (
     ScheduleCircular,
     SupplementOut,
 )
+from services.notifications.circulars.schemas.forwardings import (
+    ForwardReplies,
+    MarkForwardingInError,
+)
 from services.notifications.circulars.store import visibility
 from services.notifications.circulars.store.circulars import documents_of, was_reminded_today
 from services.notifications.circulars.store.missed import get_sent_notice, missed_members
 from services.notifications.circulars.tables import CIRCULAR_FILES
-from services.notifications.circulars.usecases import blocking, circulars, missed
+from services.notifications.circulars.usecases import blocking, circulars, forwarding, missed
 from services.notifications.context import NotificationsContext
 from services.notifications.notices.store.searching import search_parameters
 from shared.contracts.base import MemberId
@@ -105,6 +114,7 @@ CurrentCircularsContext = Annotated[CircularsContext, Depends(CircularsContext.o
 
 WRITING = "Write circulars"
 SENDING = "Send and correct circulars"
+REPLIES = "Reply slips"
 ARCHIVE = "Read the archive of circulars"
 MEMBERS = Access(roles=frozenset({Role.SECRETARY}), scope=Scope.CIRCULARS)
 READERS = replace(MEMBERS, after_exit=True)
@@ -427,6 +437,51 @@ async def remind_of_circular(
     Members are also reminded automatically three days before the deadline and on the day after it.
     """
     return await ctx.circular(await circulars.remind_of_circular(ctx.tx, circular_id, expected))
+
+
+@router.post(
+    "/{circular_id}/forwarding",
+    dependencies=[Depends(WRITERS)],
+    summary="Record that the replies to a circular were forwarded",
+    tags=[REPLIES],
+)
+@declares(ForwardingDayImpossible, ForwardingRecorded, NoRepliesToForward, NotAllowedNow, etag=True)
+async def forward_replies(
+    circular_id: CircularId, body: ForwardReplies, ctx: CurrentCircularsContext
+) -> CircularOut:
+    """Records that the replies to a consultation, or to any other circular with a reply slip, were sent to a department
+    (Art. 19). They can be forwarded more than once. If the circular was corrected, use the correction.
+
+    The members that have replied are notified, even if they have left. Every reader of the circular sees the record in
+    `forwardings`, which names no member.
+    """
+    record = ReplyForwarding(
+        department=body.department,
+        sent_on=body.sent_on,
+        receipt=body.receipt,
+        at=ctx.tx.now,
+        by=ctx.own_subject,
+    )
+    return await ctx.circular(await forwarding.forward_replies(ctx.tx, circular_id, record))
+
+
+@router.post(
+    "/{circular_id}/forwarding-in-error",
+    dependencies=[Depends(WRITERS)],
+    summary="Mark a forwarding of replies as entered in error",
+    tags=[REPLIES],
+)
+@declares(ForwardingUnknown, etag=True)
+async def mark_forwarding_in_error(
+    circular_id: CircularId, body: MarkForwardingInError, ctx: CurrentCircularsContext
+) -> CircularOut:
+    """Marks a wrong record in `forwardings`. It stays visible, but the statistics leave it out. The members that were
+    told of it are notified. Then record the right one, if there is any.
+    """
+    mark = ForwardingErrorMark(reason=body.reason, at=ctx.tx.now, by=ctx.own_subject)
+    return await ctx.circular(
+        await forwarding.mark_in_error(ctx.tx, circular_id, body.number, mark)
+    )
 
 
 documents_router = APIRouter(

@@ -33,6 +33,7 @@ from shared.contracts.notifications import (
     PetitionAdvanced,
     PetitionCorrected,
     PetitionersListed,
+    PetitionMarkedInError,
 )
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Issuer
@@ -50,7 +51,7 @@ async def with_successors(
 
     Other notices are returned unchanged. Events from the cases service already name the successors.
     """
-    if not isinstance(event, PetitionAdvanced | PetitionCorrected):
+    if not isinstance(event, PetitionAdvanced | PetitionCorrected | PetitionMarkedInError):
         return announcement
 
     units = (event.member_id, *await petitions.successors_in(tx, event.petition_id))
@@ -62,7 +63,7 @@ async def email_former_members(
 ) -> None:
     """E-mail the notice about ``event`` to the last contact address of each former member that it concerns.
 
-    The e-mail includes the answer to a petition, because the unit may have no one left who can sign in. For a case, it
+    The e-mail includes the answer to a petition, because the unit may have no one left who can sign in. Otherwise it
     includes only the title.
     """
     units = await last_contacts.former_member_ids(tx, await _concerned_units(tx, event))
@@ -73,7 +74,7 @@ async def email_former_members(
     _, sender_address = parseaddr(sender)
     fields = {"title": notice.title, "contact": sender_address, "answer": None}
     if isinstance(event, PetitionAdvanced | PetitionCorrected):
-        petition = await petitions.get_petition(tx, id=event.petition_id)
+        petition = (await petitions.get_petition(tx, id=event.petition_id)).for_members()
         is_forwarded = isinstance(event, PetitionAdvanced) and event.department is not None
         fields |= {"petition": event.title, "answer": None if is_forwarded else petition.answer}
 
@@ -102,7 +103,7 @@ async def email_former_members(
 async def _concerned_units(tx: Transaction, event: Event) -> list[str]:
     if isinstance(event, ResultPublished):
         return [event.member_id] if event.member_id else []
-    if isinstance(event, PetitionAdvanced | PetitionCorrected):
+    if isinstance(event, PetitionAdvanced | PetitionCorrected | PetitionMarkedInError):
         return [event.member_id, *await petitions.successors_in(tx, event.petition_id)]
     return list(audience_of(event, TEMPLATES[event.type].to).member_ids)
 

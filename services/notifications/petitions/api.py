@@ -5,14 +5,21 @@ from typing import Annotated, Any
 
 from fastapi import APIRouter, Depends, Query
 
+from services.notifications.circulars.errors import RosterNotReady
 from services.notifications.context import NotificationsContext
 from services.notifications.petitions import store, usecases
 from services.notifications.petitions.domain import Petition, PetitionStatus, PetitionStep, StepKind
-from services.notifications.petitions.errors import AnswerUnchanged, PetitionsUnknown
+from services.notifications.petitions.errors import (
+    AnswerUnchanged,
+    PetitionerNotMember,
+    PetitionsUnknown,
+)
 from services.notifications.petitions.schemas import (
     AnswerPetitions,
     CorrectAnswer,
+    EnterPetition,
     ForwardPetitions,
+    MarkPetitionInError,
     PetitionOut,
     PetitionsOut,
     SubmitPetition,
@@ -71,6 +78,23 @@ async def submit_petition(body: SubmitPetition, ctx: CurrentPetitionsContext) ->
     return ctx.created(ctx.petition(petition))
 
 
+@router.post(
+    "/entry",
+    dependencies=[Depends(SECRETARY)],
+    status_code=201,
+    summary="Enter a petition on behalf of a member",
+)
+@declares(PetitionerNotMember, RosterNotReady, location=True)
+async def enter_petition(body: EnterPetition, ctx: CurrentPetitionsContext) -> PetitionOut:
+    """Records a request that a member made by phone or mail. The petition has `by_office`, and is handled like any
+    other. The member is notified and can read it.
+    """
+    petition = await usecases.enter_petition(
+        ctx.tx, ctx.actor, body.member_id, body.title, body.text
+    )
+    return ctx.created(ctx.petition(petition))
+
+
 @router.get(
     "",
     dependencies=[Depends(READERS)],
@@ -89,10 +113,13 @@ async def list_petitions(
 ) -> Page[PetitionOut]:
     """Lists petitions, newest first.
 
-    Secretaries see all petitions. A unit sees its own petitions and those of the units that have merged into it.
+    Secretaries see all petitions. A unit sees its own petitions and those of the units that have merged into it,
+    except those that were entered in error.
     """
     query: dict[str, Any] = {"status": status, "words": split_search_terms(q)}
     filters = _visibility_filter(ctx) | {name: value for name, value in query.items() if value}
+    if not ctx.is_secretary:
+        filters["other_than"] = PetitionStatus.IN_ERROR
 
     return await pager.page(
         ctx.db,
@@ -108,7 +135,10 @@ async def list_petitions(
     summary="Get a member's petition (a request or suggestion)",
 )
 async def read_petition(petition_id: PetitionId, ctx: CurrentPetitionsContext) -> PetitionOut:
-    """Returns a petition with every step that the association has taken on it."""
+    """Returns a petition with every step that the association has taken on it.
+
+    If it was entered in error, a unit gets an empty `title` and `text`, and only the last step.
+    """
     return ctx.petition(await store.get_petition(ctx.db, id=petition_id, **_visibility_filter(ctx)))
 
 
@@ -159,6 +189,27 @@ async def correct_answer(
     """
     step = PetitionStep(kind=StepKind.ANSWER, at=ctx.tx.now, by=ctx.own_subject, text=body.text)
     return ctx.petition(await usecases.correct_answer(ctx.tx, petition_id, step))
+
+
+@router.post(
+    "/{petition_id}/entry-in-error",
+    dependencies=[Depends(SECRETARY)],
+    summary="Mark a petition as entered in error",
+    responses=PENDING_APPROVAL,
+)
+@declares(NotAllowedNow, approval=True)
+async def mark_petition_in_error(
+    petition_id: PetitionId, body: MarkPetitionInError, ctx: CurrentPetitionsContext
+) -> PetitionOut:
+    """Sets aside a petition that the office entered wrongly, twice or for the wrong member. The member is notified and
+    can no longer read it, and the statistics leave it out. If it has been answered, a second secretary must approve.
+
+    A petition that the member submitted itself cannot be marked. If a mark is wrong, enter the petition again.
+    """
+    mark = PetitionStep(
+        kind=StepKind.ERROR_MARK, at=ctx.tx.now, by=ctx.own_subject, text=body.reason
+    )
+    return ctx.petition(await usecases.mark_in_error(ctx.tx, petition_id, mark))
 
 
 async def _record_step(

@@ -1,6 +1,6 @@
 """API errors about petitions."""
 
-from shared.kernel.errors import Invalid
+from shared.kernel.errors import Conflict, Invalid
 from shared.kernel.text import Text
 
 
@@ -17,3 +17,10 @@ class AnswerUnchanged(Invalid):
     zh = "更正后的答复与现有答复相同。"
     title = Text("答复没有变化", "The answer is the same")
     places = ("/text",)
+
+
+class PetitionerNotMember(Conflict):
+    """A request can be entered only for an organization that is currently a member."""
+
+    zh = "该单位目前不是成员单位，不能为其登记意见或咨询。"
+    title = Text("该单位不是成员单位", "The organization is not a member")

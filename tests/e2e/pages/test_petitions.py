@@ -2,8 +2,10 @@
 
 import pytest
 
+from services.portal.views.circulars import forwarding
 from services.portal.views.petitions import petitions
 from tests.e2e.pages.coverage import covering
+from tests.support.notifications.consultations import replied_consultation
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -45,6 +47,38 @@ async def assert_the_member_still_reads_the_first_answer(they, path):
     await they.sees("已转达，预计下月答复。")
 
 
+async def enter_a_request_from_a_call(they, office):
+    """Return the path of the petition."""
+    member = await office.public().get(f"/v1/members/{office.units[0]}")
+    await they.become("secretary")
+    await they.open("/petitions")
+    request = {
+        "member_id": member["legal_name_zh"],
+        "title": "请延长过渡期",
+        "text": "来电反映：三个月不够。",
+    }
+    await they.do("Enter a member’s request", request)
+    path = they.path
+
+    await they.become("member-a")
+    await they.open(path)
+    await they.sees("Entered by the office")
+    await they.keep_snapshot("entered")
+    return path
+
+
+async def mark_it_as_entered_in_error(they, path):
+    await they.become("secretary")
+    await they.open(path)
+    await they.do("Mark as entered in error", {"reason": "应为另一家单位。"})
+    await they.keep_snapshot("in error")
+
+    await they.become("member-a")
+    await they.open(path)
+    await they.sees("The office entered this request in error")
+    await they.keep_snapshot("in error")
+
+
 async def test_every_page_and_form_of_a_petition_works_from_question_to_answer(
     browser, suite, office, screenshots
 ):
@@ -55,3 +89,27 @@ async def test_every_page_and_form_of_a_petition_works_from_question_to_answer(
 
         await assert_a_correction_waits_for_approval(they)
         await assert_the_member_still_reads_the_first_answer(they, path)
+
+        await mark_it_as_entered_in_error(they, await enter_a_request_from_a_call(they, office))
+
+
+async def test_replies_are_recorded_as_passed_on_and_the_record_is_marked_in_error(
+    browser, suite, office, screenshots
+):
+    path = (await replied_consultation(office)).removeprefix("/v1")
+    async with covering(browser, suite, [forwarding.router], screenshots) as they:
+        await they.become("secretary")
+        await they.open(path)
+        sending = {"department": "市通信管理局", "sent_on": "2001-01-01", "receipt": "收文第8号"}
+        await they.refused(
+            "Record that the replies were passed on", sending, "The date must be between"
+        )
+        await they.do("Save", {"sent_on": str(await they.today())})
+        await they.keep_snapshot("passed on")
+        await they.do("Mark as entered in error", {"reason": "日期登记有误。"})
+
+        await they.become("member-a")
+        await they.open(path)
+        await they.sees("Proof of receipt: 收文第8号")
+        await they.sees("日期登记有误。")
+        await they.keep_snapshot("in error")

@@ -8,6 +8,8 @@ from services.notifications.handlers import update_roster
 from services.notifications.settings import NotificationsSettings
 from shared.kernel.actor import Scope
 from shared.kernel.time_limits import civil_day, morning_of
+from shared.messaging.handler import EventDispatcher
+from shared.messaging.ingestor import Ingestor
 from tests.support.notifications.circulars import a_circular
 from tests.support.office import RosterOffice
 from tests.support.postgres import ZONE
@@ -53,6 +55,26 @@ class NotificationsOffice(RosterOffice):
         """Return the first page of the unit's inbox."""
         items: list[dict[str, Any]] = (await self.as_member(unit).get(f"/v1/inbox{query}"))["items"]
         return items
+
+    async def handle_own_events(self) -> None:
+        """Handle the events that the service has published, so that they become notices."""
+        async with self.database.begin() as tx:
+            rows = await tx.rows("SELECT body FROM outgoing_events ORDER BY position")
+        dispatcher = EventDispatcher(self.database, self.service.handlers)
+        await Ingestor(self.database, dispatcher).ingest([row.body.encode() for row in rows])
+        while await dispatcher.handle_waiting():
+            pass
+
+    async def notices_of_kind(self, unit: str, kind: str) -> list[dict[str, Any]]:
+        """Handle the service's own events, and return the unit's whole notices of this kind."""
+        await self.handle_own_events()
+        ids = [item["id"] for item in await self.inbox(unit) if item["kind"] == kind]
+        return [await self.as_member(unit).get(f"/v1/inbox/{id}") for id in ids]
+
+    async def figures(self, query: str = "") -> dict[str, int]:
+        """Return the service's statistics by name."""
+        found = await self.secretary.get(f"/v1/notifications-figures{query}")
+        return {figure["name"]: figure["count"] for figure in found["figures"]}
 
     async def numbers_in(self, unit: str, query: str = "") -> list[str]:
         """Return the numbers of the notices in the unit's inbox, latest first."""

@@ -36,6 +36,7 @@ WRITES = """
 
     name_association draft_circular schedule_circular discard_circular remind_of_circular correct_circular block_circular
     acknowledge_notice add_reply_file reply_to_notice submit_petition forward_petitions answer_petitions
+    enter_petition mark_forwarding_in_error
 """
 """The operations that leave rows in different states. Those that advance the clock come first."""
 

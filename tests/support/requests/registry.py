@@ -179,6 +179,20 @@ async def submit_petition(_: World) -> Request:
 
 
 @request_for("notifications")
+async def enter_petition(world: World) -> Request:
+    entry = {"member_id": world.own, "title": "统一接口", "text": "请反映。"}
+    return post("/v1/petitions/entry", Who.SECRETARY, entry)
+
+
+@request_for("notifications")
+async def mark_petition_in_error(world: World) -> Request:
+    made = (await world.send(await enter_petition(world))).json()
+    answer = {"petitions": [made["id"]], "text": "已公布。"}
+    await world.as_(Who.SECRETARY).post("/v1/petitions/answer", answer)
+    return post(f"{path_of(made)}/entry-in-error", Who.SECRETARY, {"reason": "登记错了单位。"})
+
+
+@request_for("notifications")
 async def list_petitions(_: World) -> Request:
     return get("/v1/petitions", Who.FULL)
 

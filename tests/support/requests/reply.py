@@ -72,7 +72,22 @@ async def download_reply_files(world: World) -> Request:
     return get(f"{path.partition('/replies')[0]}/reply-files", Who.SECRETARY)
 
 
+async def forward_replies(world: World) -> Request:
+    replies = await world.as_(Who.SECRETARY).get((await list_replies(world)).path)
+    today = (await world.as_(Who.SECRETARY).get("/v1/register"))["as_of"]
+    sending = {"department": "通信管理局", "sent_on": today, "receipt": "收文118号"}
+    return post(f"/v1/circulars/{replies['about_id']}/forwarding", Who.SECRETARY, sending)
+
+
+async def mark_forwarding_in_error(world: World) -> Request:
+    forwarding = await forward_replies(world)
+    await world.send(forwarding)
+    return post(f"{forwarding.path}-in-error", Who.SECRETARY, {"number": 1, "reason": "日期有误。"})
+
+
 REPLY_REQUESTS = (
+    forward_replies,
+    mark_forwarding_in_error,
     reply_to_notice,
     add_reply_file,
     download_reply_file,

@@ -25,6 +25,8 @@ class CircularAction(StrEnum):
     REMINDER = "reminder"
     BLOCKING = "blocking"
     DISCARDING = "discarding"
+    FORWARDING = "forwarding"
+    FORWARDING_IN_ERROR = "forwarding-in-error"
 
 
 class CircularCapacity(StrEnum):
@@ -79,6 +81,16 @@ CIRCULAR = Lifecycle(
             CircularAction.DISCARDING,
             allowed_in=(CircularStatus.DRAFT,),
             leads_to=CircularStatus.DISCARDED,
+            by=(CircularCapacity.SECRETARY,),
+        ),
+        Transition(
+            CircularAction.FORWARDING,
+            allowed_in=(CircularStatus.ISSUED,),
+            by=(CircularCapacity.SECRETARY,),
+        ),
+        Transition(
+            CircularAction.FORWARDING_IN_ERROR,
+            allowed_in=(CircularStatus.ISSUED,),
             by=(CircularCapacity.SECRETARY,),
         ),
     ],

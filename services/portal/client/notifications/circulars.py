@@ -28,6 +28,17 @@ class WithdrawnContent(Model):
     blocked_at: datetime
 
 
+class ReplyForwarding(Model):
+    """The record that the replies were sent to a department. Only secretaries see ``by``."""
+
+    number: int
+    department: str
+    sent_on: date
+    receipt: str
+    by: str | None
+    in_error_because: str | None
+
+
 class Deadline(Model):
     on: date
 
@@ -86,6 +97,7 @@ class Circular(IssuedCircular, Record):
     updated_at: datetime
     due_on_as_issued: date | None = None
     is_withdrawn: bool
+    forwardings: list[ReplyForwarding]
 
 
 class ListedCircular(Circular):
@@ -242,6 +254,14 @@ class CircularsApi(Endpoints):
     async def correct(self, id: str, mistake: str) -> Circular:
         body = non_empty_fields(mistake=mistake)
         return await self._send("POST", Circular, "circulars", id, "correction", body=body)
+
+    async def forward_replies(self, id: str, department: str, sent_on: date, receipt: str) -> None:
+        body = {"department": department, "sent_on": sent_on, "receipt": receipt}
+        await self._request("POST", "circulars", id, "forwarding", body=body)
+
+    async def mark_forwarding_in_error(self, id: str, number: int, reason: str) -> None:
+        body = {"number": number, "reason": reason}
+        await self._request("POST", "circulars", id, "forwarding-in-error", body=body)
 
     async def block_text(self, id: str, reasons: str, document_ids: Sequence[str]) -> None:
         body = {"reasons": reasons, "document_ids": document_ids}

@@ -8,7 +8,7 @@ from services.portal.client.models import Listing, Model, Record
 
 
 class PetitionHistoryStep(Model):
-    """A forwarding or an answer. Only secretaries see ``by``."""
+    """A forwarding, an answer or an error mark. Only secretaries see ``by``."""
 
     kind: str
     at: datetime
@@ -27,6 +27,8 @@ class Petition(Record):
     text: str
     steps: list[PetitionHistoryStep]
     created_at: datetime
+    by_office: bool
+    entered_by: str | None
 
 
 class PetitionsApi(Endpoints):
@@ -42,6 +44,13 @@ class PetitionsApi(Endpoints):
 
     async def submit(self, title: str, text: str) -> Petition:
         return await self._send("POST", Petition, "petitions", body={"title": title, "text": text})
+
+    async def enter(self, member_id: str, title: str, text: str) -> Petition:
+        body = {"member_id": member_id, "title": title, "text": text}
+        return await self._send("POST", Petition, "petitions", "entry", body=body)
+
+    async def mark_in_error(self, id: str, reason: str) -> None:
+        await self._request("POST", "petitions", id, "entry-in-error", body={"reason": reason})
 
     async def forward(self, ids: Sequence[str], department: str, receipt: str, text: str) -> None:
         body = non_empty_fields(petitions=ids, department=department, receipt=receipt, text=text)

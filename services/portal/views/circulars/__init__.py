@@ -2,10 +2,11 @@
 
 from fastapi import APIRouter
 
-from services.portal.views.circulars import circulars, drafting, inbox, notices
+from services.portal.views.circulars import circulars, drafting, forwarding, inbox, notices
 
 ROUTERS: list[APIRouter] = [
     drafting.router,
+    forwarding.router,
     circulars.router,
     notices.router,
     inbox.router,

@@ -201,7 +201,8 @@ async def circular_page(
         form = await first_reply_form(page, context["message"])
         return await page.render("circulars/received.html", form=form, **context)
 
-    officers = await page.officer_names(filter(None, [circular.ordered_by]))
+    accounts = [circular.ordered_by, *(forwarding.by for forwarding in circular.forwardings)]
+    officers = await page.officer_names(filter(None, accounts))
     context |= {"actions": ACTIONS, "sender": officers.get(circular.ordered_by or "")}
     if circular.status != "issued":
         is_copy = circular.corrects and circular.version == 1
@@ -225,6 +226,7 @@ async def circular_page(
         notice=notice,
         follow_up=follow_up,
         refused=refused,
+        officers=officers,
         needs_letters=bool(by_post.items),
         **context,
     )

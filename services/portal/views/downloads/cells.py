@@ -98,7 +98,15 @@ class SheetWriter:
         return short_id(value) if field == "id" and value.startswith(_MATTERS) else value
 
     def _object(self, value: Json) -> str:
-        """Describe a JSON object: a participant, a deadline, a change, a date, an account or a bilingual text."""
+        """Describe a JSON object: a participant, a deadline, a forwarding, a change, a date, an account or a
+        bilingual text.
+        """
+        if "sent_on" in value:
+            is_valid = value["in_error_because"] is None
+            return (
+                f"{value['sent_on']} {value['department']} ({value['receipt']})" if is_valid else ""
+            )
+
         if "capacity" in value:
             participant = _text_of(value, "legal_name_") or (value["subject"] or {}).get("sub", "")
             return f"{participant} ({self._text(value['capacity'], 'capacity')})".strip()

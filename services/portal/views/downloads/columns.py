@@ -44,7 +44,8 @@ SHEETS = {
     ),
     "circulars": ExportedList(
         _l("Circulars"),
-        "number title category status issued_at acknowledge_by addressed acknowledged replied is_withdrawn",
+        "number title category status issued_at acknowledge_by addressed acknowledged replied is_withdrawn "
+        "forwardings",
     ),
     "claim-codes": ExportedList(_l("Access codes"), "issued_at codes addresses reasons expires_at"),
     "claim-codes/*/addresses": ExportedList(
@@ -93,7 +94,7 @@ SHEETS = {
     ),
     "officers": ExportedList(_l("Staff"), "name account roles status"),
     "petitions": ExportedList(
-        _l("Questions and requests"), "member_id title text status created_at"
+        _l("Questions and requests"), "member_id title text status created_at by_office"
     ),
     "proposals": ExportedList(
         _l("Ballots"),
@@ -128,6 +129,7 @@ HEADINGS = {
     "against": Text("反对", "Against"),
     "appointed_at": Text("任命时间", "Appointed"),
     "audience": Text("收件范围", "Audience"),
+    "by_office": Text("秘书处代登记", "Entered by the office"),
     "category": Text("类别", "Category"),
     "ceased_count": Text("退出", "Left"),
     "ceased_on": Text("退出日期", "Left on"),
@@ -154,6 +156,7 @@ HEADINGS = {
     "evidence": Text("证明", "Evidence"),
     "expires_at": Text("有效期至", "Expires"),
     "failing_since": Text("开始失败", "Failing since"),
+    "forwardings": Text("回执转交情况", "Replies passed on"),
     "from_day": Text("自", "From"),
     "function": Text("会内职务", "Function in the association"),
     "group": Text("集团", "Group"),

@@ -41,6 +41,7 @@ VALUES = {
         "gathering": _lp("cell", "seeking seconders"),
         "hearing": _lp("cell", "hearing"),
         "in_effect": _lp("cell", "in effect"),
+        "in_error": _lp("cell", "entered in error"),
         "in_office": _lp("cell", "in office"),
         "investigation": _lp("cell", "investigation"),
         "invited": _lp("cell", "not signed in yet"),

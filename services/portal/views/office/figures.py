@@ -25,7 +25,7 @@ SECTIONS: dict[Service, str] = {
     "membership": _lp("statistics", "Membership"),
     "amendments": _lp("statistics", "Ballots"),
     "cases": _l("Cases and disputes"),
-    "notifications": _l("Circulars"),
+    "notifications": _l("Circulars and requests"),
 }
 LABELS = {
     "members_count": _lp("figure", "Members"),
@@ -49,6 +49,9 @@ LABELS = {
     "circulars_issued": _lp("figure", "Circulars issued"),
     "acknowledgements_asked": _lp("figure", "Confirmations of receipt requested"),
     "acknowledgements_given": _lp("figure", "Confirmations of receipt given"),
+    "petitions_received": _lp("figure", "Questions and requests received"),
+    "petitions_forwarded": _lp("figure", "Questions and requests passed on to a department"),
+    "reply_forwardings": _lp("figure", "Times that replies to a circular were passed on"),
 }
 _EVERYBODY = ("signed-in",)
 _IN_CASES = ("case_officer", "authority")
@@ -79,6 +82,8 @@ LISTS = {
     "circulars_issued": ("circulars?status=issued", ("secretary",)),
     "acknowledgements_asked": ("notices", ("secretary",)),
     "acknowledgements_given": ("notices", ("secretary",)),
+    "petitions_received": ("petitions", ("secretary",)),
+    "petitions_forwarded": ("petitions", ("secretary",)),
 }
 """The list behind each figure, and the roles that may open it."""
 

@@ -126,6 +126,11 @@ _LABELS = {
     "enter_reply enter_reply_file": _lp("activity", "Entered a member’s reply"),
     "enable_receiver": _lp("activity", "Re-enabled a member’s e-mail address or webhook"),
     "report_mailbox": _lp("activity", "Reported the state of a mailbox"),
+    "forward_replies": _lp("activity", "Passed on the replies to a circular"),
+    "enter_petition": _lp("activity", "Entered a member’s request"),
+    "mark_petition_in_error mark_forwarding_in_error": _lp(
+        "activity", "Marked a record as entered in error"
+    ),
     "forward_petitions": _lp("activity", "Passed on a question or request"),
     "answer_petitions correct_answer": _lp("activity", "Answered a question or request"),
     "name_association set_seal remove_seal": _lp(

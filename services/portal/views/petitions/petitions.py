@@ -9,6 +9,7 @@ from services.portal.client.notifications.petitions import Petition
 from services.portal.web.fields import CheckboxesField, Option, TextAreaField, TextField
 from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, _lp, localized, pgettext
+from services.portal.web.member_field import MemberField
 from services.portal.web.page import Back, CurrentPage, Page
 from services.portal.web.progress import Stage, progress_line
 
@@ -19,6 +20,14 @@ NEW = ActionTexts(
     _l("The secretariat will answer, or pass it on to the right department. You will be notified."),
     _l("Your message has been sent to the secretariat."),
     button=_l("Send"),
+)
+ENTRY = ActionTexts(
+    _l("Enter a member’s request"),
+    _l(
+        "For a question or request that came by phone or mail. The member is notified and can read it."
+    ),
+    _l("The request has been entered. The member has been notified."),
+    button=_l("Save"),
 )
 ACTIONS = {
     "answer": ActionTexts(
@@ -44,6 +53,14 @@ ACTIONS = {
         _l("The answer has been corrected."),
         button=_l("Submit for approval"),
     ),
+    "entry-in-error": ActionTexts(
+        _l("Mark as entered in error"),
+        _l(
+            "For a request that was entered wrongly, twice or for the wrong member. The member is notified and can no "
+            "longer read it. If it has been answered, a second secretary must approve. This cannot be undone."
+        ),
+        _l("Marked as entered in error. The member has been notified."),
+    ),
 }
 
 
@@ -56,6 +73,20 @@ class PetitionForm(Form):
         ),
         rows=8,
     )
+
+
+class EntryForm(Form):
+    member_id = MemberField(_l("Member"), _l("Part of the name is enough."))
+    title = TextField(_l("Subject"), _l("One line that says what it is about."))
+    text = TextAreaField(
+        _l("Question or request"),
+        _l("Everybody who reads circulars for this member can read it."),
+        rows=8,
+    )
+
+
+class EntryInErrorForm(Form):
+    reason = TextAreaField(_l("What was wrong"), _l("Only the secretariat reads this."), rows=3)
 
 
 def _others_field() -> CheckboxesField:
@@ -94,7 +125,9 @@ async def petition_list(
         [petition.member_id for petition in petitions.items] if page.has_role("secretary") else []
     )
     names = await page.member_names(senders)
-    return await page.render("petitions/list.html", petitions=petitions, names=names, new=NEW)
+    return await page.render(
+        "petitions/list.html", petitions=petitions, names=names, new=NEW, entry=ENTRY
+    )
 
 
 @router.api_route("/new", methods=FORM)
@@ -110,17 +143,33 @@ async def new_petition(page: CurrentPage) -> Response:
     return await page.render_form(form, NEW, Back("petitions", _("Questions and requests")))
 
 
+@router.api_route("/entry", methods=FORM)
+async def enter_petition(page: CurrentPage) -> Response:
+    page.require("secretary")
+    form = await page.form(EntryForm)
+
+    if await form.is_valid():
+        with form.sending() as api:
+            petition = await api.petitions.enter(
+                form.member_id.member_id, form.title.value, form.text.value
+            )
+            return page.redirect(f"petitions/{petition.id}", ENTRY.done)
+
+    return await page.render_form(form, ENTRY, Back("petitions", _("Questions and requests")))
+
+
 @router.get("/{id}")
 async def petition_page(page: CurrentPage, id: str) -> Response:
     petition, _approval_banners = await asyncio.gather(
         page.api.petitions.get(id), page.load_approval_requests("notifications", f"petitions/{id}")
     )
+    accounts = [petition.entered_by, *(step.by for step in petition.steps)]
     return await page.render(
         "petitions/petition.html",
         petition=petition,
         stages=stages_of(petition),
         names=await page.member_names([petition.member_id]),
-        officers=await page.officer_names(step.by for step in petition.steps if step.by),
+        officers=await page.officer_names(filter(None, accounts)),
         actions=ACTIONS,
     )
 
@@ -168,6 +217,19 @@ async def correct_answer(page: CurrentPage, id: str) -> Response:
             return page.redirect(f"petitions/{id}", ACTIONS["correction"].done)
 
     return await _render_form(page, form, "correction", petition)
+
+
+@router.api_route("/{id}/entry-in-error", methods=FORM)
+async def mark_petition_in_error(page: CurrentPage, id: str) -> Response:
+    petition = await page.api.petitions.get(id)
+    form = await page.form(EntryInErrorForm, petition, "entry-in-error")
+
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.petitions.mark_in_error(id, form.reason.value)
+            return page.redirect(f"petitions/{id}", ACTIONS["entry-in-error"].done)
+
+    return await _render_form(page, form, "entry-in-error", petition)
 
 
 def stages_of(petition: Petition) -> list[Stage]:

@@ -11,6 +11,7 @@ from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
 from tests.support.deployment.topologies import Suite, embedded
 from tests.support.eventually import eventually
+from tests.support.notifications.consultations import forward_replies, replied_consultation
 from tests.support.notifications.endpoints import release_waiting_mail
 from tests.support.notifications.mailbox import Mailbox, mailbox
 from tests.support.pages.portal_client import PortalClient, page_of
@@ -110,6 +111,27 @@ async def test_a_former_member_gets_the_answer_to_its_petition_by_email(
         answered = await wait_for_email(scenario, mails, address, ANSWER)
         assert page_of(petition) in answered
         assert "If the link does not open, ask office@association.example" in answered
+
+
+async def test_a_former_member_is_told_by_email_that_its_reply_was_forwarded(
+    suite: Suite, mails: Mailbox
+) -> None:
+    async with association(suite, 1) as scenario:
+        address = await address_of(scenario, A)
+        path = await replied_consultation(scenario)
+        await withdraw_a(scenario)
+
+        await forward_replies(scenario, path, "通信管理局")
+
+        async def subjects() -> list[str]:
+            await scenario.advance_days(1)
+            return [
+                email["Subject"]
+                for email in mails.to(address)
+                if "回执已转交通信管理局" in email["Subject"]
+            ]
+
+        assert len(await eventually(subjects)) == 1
 
 
 async def test_a_former_member_reads_only_circulars_and_certificates_from_before_it_left(

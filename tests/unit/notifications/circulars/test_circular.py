@@ -66,18 +66,19 @@ ACTIONS: dict[CircularAction, Callable[[Circular], object]] = {
     CircularAction.BLOCKING: lambda c: c.begin_blocking(NOW),
     CircularAction.DISCARDING: lambda c: c.discard(NOW),
 }
+"""The actions that need no replies. ``test_forwarding.py`` has the others."""
 
 
 def test_allowed_actions_of_each_status() -> None:
     assert {status.value: CIRCULAR.allowed(status) for status in CircularStatus} == {
         "draft": ["draft", "scheduling", "issue", "discarding"],
         "scheduled": ["scheduling", "unscheduling", "issue"],
-        "issued": ["correction", "reminder", "blocking"],
+        "issued": ["correction", "reminder", "blocking", "forwarding", "forwarding-in-error"],
         "discarded": [],
     }
 
 
-@pytest.mark.parametrize("action", CircularAction)
+@pytest.mark.parametrize("action", ACTIONS)
 @pytest.mark.parametrize("status", CircularStatus)
 def test_action_follows_the_lifecycle_or_changes_nothing(
     status: CircularStatus, action: CircularAction
@@ -95,7 +96,7 @@ def test_action_follows_the_lifecycle_or_changes_nothing(
         assert circular == before
 
 
-@given(st.lists(st.sampled_from(list(CircularAction)), max_size=12), st.booleans())
+@given(st.lists(st.sampled_from(list(ACTIONS)), max_size=12), st.booleans())
 def test_action_is_either_refused_without_a_change_or_allowed_and_makes_one_new_version(
     actions: list[CircularAction], roster_is_ready: bool
 ) -> None:

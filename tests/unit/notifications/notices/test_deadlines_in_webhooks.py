@@ -21,7 +21,7 @@ ZONE = ZoneInfo("Asia/Shanghai")
 UNIT = f"mem_{'a' * 32}"
 NON_DEADLINE_FIELDS = {
     *("effective_on", "leaves_on", "valid_on", "in_force_on", "joined_on", "from_day", "to_day"),
-    *("confirmed_at", "ended_at", "erased_at", "published_at", "since"),
+    *("confirmed_at", "ended_at", "erased_at", "published_at", "since", "sent_on"),
 }
 """Date fields that are not deadlines: they record when something happened or begins."""
 

@@ -14,7 +14,8 @@ NOW = datetime(2026, 12, 1, tzinfo=UTC)
 def test_petition_can_be_forwarded_repeatedly_until_it_is_answered() -> None:
     petition = Petition("pet_1", "mem_1", "Title", "Text", NOW, NOW)
     forwarding, answer = (
-        PetitionStep(kind=kind, at=NOW, by=Subject("i", "s"), text=None) for kind in StepKind
+        PetitionStep(kind=kind, at=NOW, by=Subject("i", "s"), text=None)
+        for kind in (StepKind.FORWARDING, StepKind.ANSWER)
     )
     for step in (forwarding, forwarding, answer):
         petition.add_step(step)
