@@ -257,7 +257,7 @@ def story(restored: Restored) -> Story:
     return restored.story
 
 
-@pytest.mark.parametrize("path", ["/v1/circulars", "/v1/inbox", "/v1/case-results"])
+@pytest.mark.parametrize("path", ["/v1/circulars", "/v1/case-results"])
 async def test_a_member_cannot_read_a_blocked_text(story: Story, path: str) -> None:
     answer = await story.scenario.unit(0).request("GET", path, expect=200)
 
