@@ -72,6 +72,12 @@ older_releases:
     reason: Corrected. A proposal that changes only the Chinese text no longer deletes the English one.
     where: ["/v1/proposals/{proposal_id}/redline body.provisions.en.*"]
   - releases: *first
+    reason: In the changelog of 0.8.0. These backups have a circular to one sector, which other members could read.
+    where:
+      - "/v1/circulars body.items: fewer items (member)"
+      - "/v1/circulars body.items: {*, now 'missing' (member)"
+      - "/v1/circulars/{circular_id}* status: 200, now 404 (member)"
+  - releases: *first
     reason: More officers can read these than before.
     where:
       - "/v1/amendments-agenda status: 404, now 200 (registrar)"
