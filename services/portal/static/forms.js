@@ -6,8 +6,9 @@ import { sizeError } from "./files.js";
 
 const DOUBLE_CLICK_MS = 700;
 const TIMEOUT_MS = 10_000;
+const SCRIPT_TIMEOUT_MS = 4000;
 
-const confirmation = document.querySelector("dialog[data-effect]") && import("./confirmation.js");
+const confirmation = document.querySelector("dialog[data-effect]") && import("./confirmation.js").catch(() => null);
 
 // Errors that only the browser can see
 
@@ -142,6 +143,14 @@ function send(form, button) {
   pressed.remove();
 }
 
+/** Ask in the form's dialog. If its script has not loaded, the browser's own box asks with the general sentence. */
+async function isConfirmed(form) {
+  const timeout = new Promise((resolve) => setTimeout(resolve, SCRIPT_TIMEOUT_MS));
+  const script = await Promise.race([confirmation, timeout]);
+  if (script) return script.isConfirmed(form);
+  return window.confirm(form.querySelector("dialog[data-effect]").dataset.fallback);
+}
+
 /** Go through the steps before sending, and return whether the form was sent. */
 async function submit(form, button) {
   const rows = button?.closest("[data-rows]");
@@ -151,7 +160,6 @@ async function submit(form, button) {
   if (rows && holdsFiles(form) && (await changeRowsInPlace(form, button, rows))) return false;
 
   if (!keepsFormOpen && form.querySelector("dialog[data-effect]")) {
-    const { isConfirmed } = await confirmation;
     // The visitor may have thought about it for a long time.
     if (!(await isConfirmed(form)) || !(await isSignedIn(form))) return false;
   }

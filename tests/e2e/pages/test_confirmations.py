@@ -185,6 +185,26 @@ async def test_a_browser_without_dialogs_asks_in_its_own_box(browser, suite, wor
         assert posts == []
 
 
+@pytest.mark.parametrize("is_agreed", [False, True])
+async def test_without_the_dialogs_script_the_browsers_own_box_decides(decision, is_agreed):
+    await decision.route("**/confirmation.js", lambda route: route.abort())
+    await decision.reload()
+    await decision.evaluate(
+        "() => { HTMLFormElement.prototype.submit = () => (window.isSent = true); }"
+    )
+
+    decision.on("dialog", lambda box: box.accept() if is_agreed else box.dismiss())
+    async with decision.expect_event("dialog") as asked:
+        await decision.click(SEND)
+
+    assert f"{ACCUSED} is issued as you have entered it" in (await asked.value).message
+    if is_agreed:
+        await decision.wait_for_function("() => window.isSent")
+    else:
+        await decision.wait_for_timeout(500)
+        assert not await decision.evaluate("() => window.isSent")
+
+
 async def test_a_result_says_whether_its_text_may_await_approval(browser, suite, work, screenshots):
     case = await work.served_case()
     await work.decide(case)
