@@ -37,6 +37,7 @@ from services.membership.register.errors import MandateUnknown
 from services.membership.register.store import members
 from services.membership.register.usecases import (
     LockedRegister,
+    MemberWithFacts,
     check_no_conflict_of_interest,
     lock_register,
     notify_second_registrar,
@@ -91,10 +92,24 @@ async def edit_representative(
         member, mandate_id, new_id("rep"), edit, by=subject_of(by), now=tx.now, zone=tx.zone
     )
     if facts:
-        await notify_unit_of_mandate(tx, member, by, "representative_changed", mandate)
-        await register.record_changes((member, facts))
-        await store.carry_over(tx, mandate_id, mandate.id)
+        await _record_replacement(tx, register, (member, facts), by, old_id=mandate_id, new=mandate)
     return member, mandate
+
+
+async def _record_replacement(
+    tx: Transaction,
+    register: LockedRegister,
+    change: MemberWithFacts,
+    by: Actor,
+    *,
+    old_id: str,
+    new: Mandate,
+) -> None:
+    """Record that a changed mandate replaces the one with ``old_id``, and tell the unit."""
+    member, _facts = change
+    await notify_unit_of_mandate(tx, member, by, "representative_changed", new)
+    await register.record_changes(change)
+    await store.carry_over(tx, old_id, new.id)
 
 
 async def remove_representative(
@@ -200,9 +215,7 @@ async def set_reading(
         member, mandate_id, new_id("rep"), subject_of(by), tx.now, reads_all=reads_all
     )
     if facts:
-        await notify_unit_of_mandate(tx, member, by, "representative_changed", mandate)
-        await register.record_changes((member, facts))
-        await store.carry_over(tx, mandate_id, mandate.id)
+        await _record_replacement(tx, register, (member, facts), by, old_id=mandate_id, new=mandate)
     return member, mandate
 
 
