@@ -19,8 +19,12 @@ from services.amendments.convention.domain.rules import SetRule
 from services.amendments.convention.domain.version import Version
 from services.amendments.convention.errors import CitedNumberUnavailable
 from services.amendments.drafts.errors import DraftSubmitted
-from services.amendments.proposals.domain.merging import merge_paragraphs
-from services.amendments.proposals.domain.rebasing import Amendment
+from services.amendments.proposals.domain.rebasing import (
+    Amendment,
+    translation_of,
+    with_corrected_translation,
+    with_corrections,
+)
 from services.amendments.proposals.errors import BaseOutdated
 from shared.kernel.actor import Actor, Role, Subject
 from shared.kernel.errors import NotFound
@@ -139,19 +143,6 @@ def rebase_after_import(draft: ProposalContent, latest: BaseVersion) -> RebasedD
     return RebasedDraft(replace(draft, changes=changes), conflicts)
 
 
-def with_corrections(
-    draft: ProposalContent, text: ConventionText, corrections: Sequence[Translation]
-) -> ProposalContent:
-    """Merge the translations that were corrected after ``draft`` was written into the draft's own.
-
-    ``text`` is the draft's version, which has the ``corrections`` already. A translation that conflicts is left out.
-    """
-    changes = tuple(
-        _with_corrected_translation(change, text, corrections) for change in draft.changes
-    )
-    return replace(draft, changes=changes)
-
-
 def resaved_with_corrections(
     draft: ProposalContent,
     stored: ProposalContent,
@@ -162,39 +153,14 @@ def resaved_with_corrections(
 
     A translation that conflicts stays, because the author has rewritten that paragraph and saves it again.
     """
-    stored_translations = {change.id: _translation_of(change) for change in stored.changes}
+    stored_translations = {change.id: translation_of(change) for change in stored.changes}
 
     changes = []
     for change in draft.changes:
-        is_repeated = _translation_of(change) == stored_translations.get(change.id)
-        merged = _with_corrected_translation(change, text, corrections)
-        changes.append(merged if is_repeated and _translation_of(merged) else change)
+        is_repeated = translation_of(change) == stored_translations.get(change.id)
+        merged = with_corrected_translation(change, text, corrections)
+        changes.append(merged if is_repeated and translation_of(merged) else change)
     return replace(draft, changes=tuple(changes))
-
-
-def _translation_of(change: TextChange) -> str | None:
-    if isinstance(change, ReplaceProvision) and change.texts.get("zh"):
-        return change.texts.get("en")
-    return None
-
-
-def _with_corrected_translation(
-    change: TextChange, text: ConventionText, corrections: Sequence[Translation]
-) -> TextChange:
-    own = _translation_of(change)
-    if not (own and isinstance(change, ReplaceProvision) and change.id in text.by_id):
-        return change
-
-    # Undo the corrections, to get the translation that the author began with.
-    current = text.get(change.id).texts.get("en")
-    original = current
-    for correction in reversed(corrections):
-        if correction.provision_id == change.id and correction.after == original:
-            original = correction.before
-
-    if original is None or current in (original, own):
-        return change
-    return replace(change, texts={**change.texts, "en": merge_paragraphs(original, current, own)})
 
 
 def _renumbered(

@@ -14,10 +14,10 @@ from services.amendments.drafts.domain import (
     rebase_after_import,
     rebase_draft,
     resaved_with_corrections,
-    with_corrections,
 )
 from services.amendments.proposals.domain.entry import Meeting
 from services.amendments.proposals.domain.proposal import Proposal
+from services.amendments.proposals.domain.rebasing import with_corrections
 from services.amendments.proposals.errors import BaseOutdated
 from services.amendments.proposals.usecases.entries import record_change
 from services.amendments.proposals.usecases.proposals import check_effective_date, submit_proposal

@@ -1,6 +1,6 @@
 """Rebasing of an amendment onto a text that has changed since its submission, and conflict detection (Art. 27)."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
 from services.amendments.convention.domain.changes import (
@@ -9,10 +9,11 @@ from services.amendments.convention.domain.changes import (
     InsertProvision,
     ProposalContent,
     RepealProvision,
+    ReplaceProvision,
     TextChange,
     apply_text_changes,
 )
-from services.amendments.convention.domain.provision import LANGUAGES, ConventionText
+from services.amendments.convention.domain.provision import LANGUAGES, ConventionText, Translation
 from services.amendments.convention.domain.rules import apply_rule_changes
 from services.amendments.convention.errors import ChangesNotApplicable, CitedNumberUnavailable
 from services.amendments.proposals.domain.merging import merge_paragraphs
@@ -118,3 +119,42 @@ class Amendment:
         }
         # Only the legally binding language has to merge without conflict.
         return replace(change, texts=texts) if texts[text.binding] else None
+
+
+def with_corrections(
+    draft: ProposalContent, text: ConventionText, corrections: Sequence[Translation]
+) -> ProposalContent:
+    """Merge the translations that were corrected after ``draft`` was written into the draft's own.
+
+    ``text`` is the draft's version, which has the ``corrections`` already. A translation that conflicts is left out.
+    """
+    changes = tuple(
+        with_corrected_translation(change, text, corrections) for change in draft.changes
+    )
+    return replace(draft, changes=changes)
+
+
+def translation_of(change: TextChange) -> str | None:
+    """Return the translation with which a change replaces that of a provision, if any."""
+    if isinstance(change, ReplaceProvision) and change.texts.get("zh"):
+        return change.texts.get("en")
+    return None
+
+
+def with_corrected_translation(
+    change: TextChange, text: ConventionText, corrections: Sequence[Translation]
+) -> TextChange:
+    own = translation_of(change)
+    if not (own and isinstance(change, ReplaceProvision) and change.id in text.by_id):
+        return change
+
+    # Undo the corrections, to get the translation that the author began with.
+    current = text.get(change.id).texts.get("en")
+    original = current
+    for correction in reversed(corrections):
+        if correction.provision_id == change.id and correction.after == original:
+            original = correction.before
+
+    if original is None or current in (original, own):
+        return change
+    return replace(change, texts={**change.texts, "en": merge_paragraphs(original, current, own)})

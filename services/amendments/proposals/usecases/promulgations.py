@@ -1,6 +1,6 @@
 """Manual and automatic publication of adopted amendments as new versions of the convention (Art. 26, 27, 31)."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, datetime
 
 from services.amendments.convention import store as convention
@@ -17,7 +17,7 @@ from services.amendments.proposals.domain.precedence import (
 )
 from services.amendments.proposals.domain.promulgation import Promulgation
 from services.amendments.proposals.domain.proposal import Proposal
-from services.amendments.proposals.domain.rebasing import Amendment
+from services.amendments.proposals.domain.rebasing import Amendment, with_corrections
 from services.amendments.proposals.errors import OtherProposalFirst
 from services.amendments.proposals.store import proposals
 from services.amendments.proposals.store.conflict_queries import rivals_of
@@ -194,6 +194,16 @@ async def _load_promulgation(db: Reader, proposal: Proposal) -> Promulgation:
     )
 
 
+async def _with_later_corrections(
+    db: Reader, promulgation: Promulgation, submitted_at: datetime
+) -> Promulgation:
+    """Merge the translations that were corrected since the submission. The proposal itself stays as it was voted on."""
+    amendment = promulgation.amendment
+    corrections = await convention.translations_after(db, submitted_at)
+    draft = with_corrections(amendment.draft, amendment.origin, corrections)
+    return replace(promulgation, amendment=replace(amendment, draft=draft))
+
+
 async def _publish(
     tx: Transaction, proposal: Proposal, promulgation: Promulgation, day: date
 ) -> None:
@@ -214,6 +224,7 @@ async def _publish(
         promulgated_at=tx.now,
         source=proposal.id,
     )
+    promulgation = await _with_later_corrections(tx, promulgation, proposal.created_at)
     new_versions, replaced = promulgation.build_versions(head)
     for version in new_versions:
         await publish_version(tx, version, "amendment", is_repeat=version.source != proposal.id)

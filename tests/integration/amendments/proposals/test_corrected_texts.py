@@ -78,6 +78,34 @@ async def test_a_correction_of_another_provision_does_not_outdate_a_draft(
     assert "submission" in (await office.secretary.get(path_of(draft)))["allowed_actions"]
 
 
+async def published_after_correction(office: AmendmentsOffice, en: str) -> Json:
+    await office.members(1)
+    await translate(office, "Two days.\nPublish it.")
+    proposal = await office.adopt(translating(en))
+    await translate(office, "Two years.\nPublish it.")
+
+    (await office.promulgate(proposal)).raise_for_status()
+    (article,) = (await office.secretary.get("/v1/convention/articles/5?version=2"))["provisions"]
+    return article
+
+
+async def test_publishing_a_proposal_keeps_a_paragraph_that_was_corrected_since(
+    office: AmendmentsOffice,
+) -> None:
+    article = await published_after_correction(office, "Two days.\nPublish it soon.")
+
+    assert article["texts"] == {"zh": "新的。", "en": "Two years.\nPublish it soon."}
+
+
+async def test_a_correction_that_conflicts_with_a_proposal_stays_and_is_marked_as_outdated(
+    office: AmendmentsOffice,
+) -> None:
+    article = await published_after_correction(office, "Two days at most.\nPublish it.")
+
+    assert article["texts"] == {"zh": "新的。", "en": "Two years.\nPublish it."}
+    assert article["is_translation_older"]
+
+
 async def draft_before_import(office: AmendmentsOffice) -> Json:
     def with_term(term: str) -> Json:
         text = f"第一条 守法。\n第二条 期限为{term}。"
