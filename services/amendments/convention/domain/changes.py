@@ -213,16 +213,49 @@ def _check_citations(
         for change in written
         if not isinstance(change, RepealProvision)
     )
-    for new_id, label in labels_under_other_ids(placed, old_ids).items():
-        free_label = placed.label(placed.get(new_id), text.binding)
-        if label != free_label and contains_label(wording, label):
-            index = [change.id for change in renumbered].index(new_id)
-            raise CitedNumberUnavailable(
-                label=label,
-                free_label=free_label,
-                free_id=new_id,
-                pointers=[f"/changes/{index}/id"],
-            )
+    free_labels = {new_id: placed.label(placed.get(new_id), text.binding) for new_id in old_ids}
+    cited_labels = {
+        old_ids[new_id]: label
+        for new_id, label in labels_under_other_ids(placed, old_ids).items()
+        if label != free_labels[new_id] and contains_label(wording, label)
+    }
+    if not cited_labels:
+        return
+
+    new_ids = {old_id: new_id for new_id, old_id in old_ids.items()}
+    cited_id, ids_to_move = _next_citation(list(cited_labels), new_ids)
+    free_id = new_ids[cited_id]
+    index = [change.id for change in renumbered].index(free_id)
+    raise CitedNumberUnavailable(
+        label=cited_labels[cited_id],
+        free_label=free_labels[free_id],
+        free_id=free_id,
+        ids_to_move=ids_to_move,
+        pointers=[f"/changes/{index}/id"],
+    )
+
+
+def _next_citation(
+    cited_ids: Sequence[str], new_ids: Mapping[str, str]
+) -> tuple[str, dict[str, str]]:
+    """Return the cited provision whose citation must change first, and the new ids of the others that are in its way.
+
+    While a neighbor in the draft has a provision's free number, a citation of that number would mean the neighbor.
+    """
+    cited_id = cited_ids[0]
+    in_the_way: dict[str, str] = {}
+
+    waiting = dict(new_ids)
+    neighbor = waiting.pop(cited_id)
+    while neighbor in waiting:
+        with_items = [id for id in new_ids if id == neighbor or id.startswith(f"{neighbor}_")]
+        if cited_neighbor := next((id for id in with_items if id in cited_ids), None):
+            cited_id = cited_neighbor
+            in_the_way = {}
+        else:
+            in_the_way |= {id: new_ids[id] for id in with_items}
+        neighbor = waiting.pop(neighbor)
+    return cited_id, in_the_way
 
 
 def with_insertions(text: ConventionText, changes: Sequence[TextChange]) -> ConventionText | None:

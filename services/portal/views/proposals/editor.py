@@ -139,6 +139,8 @@ async def _edit(
                 saved = await api.proposal_drafts.create(content)
             return page.redirect(f"proposal-drafts/{saved.id}", action.done)
 
+    if form.refusal:
+        form.move_rows(form.refusal.problem.get("ids_to_move") or {})
     await _name_earliest_date(page, form)
     if draft:
         back = Back(f"proposal-drafts/{draft.id}", draft.title)

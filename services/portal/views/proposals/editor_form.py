@@ -320,6 +320,13 @@ class EditorForm(Form):
             return self.inputs
         return {name: field for name, field in self.inputs.items() if field.kind != "rows"}
 
+    def move_rows(self, new_ids: dict[str, str]) -> None:
+        """Give new provisions other ids, so that the number which a refusal says to cite is free."""
+        for row in self.changes.all_rows:
+            if row.kind.value == "insert":
+                row.id.data = new_ids.get(row.id.value, row.id.value)
+                row.parent.data = new_ids.get(row.parent.value, row.parent.value)
+
     def show(self, amendment: Amendment) -> None:
         """Replace the rows with those of ``amendment``, and reset the fields that add a row."""
         labels = full_labels(list(amendment.provisions.values()))

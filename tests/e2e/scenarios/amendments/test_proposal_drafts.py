@@ -218,6 +218,20 @@ async def test_removing_an_insertion_does_not_renumber_one_that_is_cited(
     assert "The free number is 第七条之一" in text_of(refused)
 
 
+async def test_a_citation_that_follows_the_refusal_names_the_same_of_two_new_articles(
+    author: PortalClient,
+) -> None:
+    page = await editor_with(author, ("art_7", "after"), ("art_7", "after"), ("art_7", "after"))
+    page = await edit(author, page, remove="changes-0")
+    typed = {"changes-0-texts": "甲。", "changes-1-texts": "第七条之三自明年起施行。"}
+    refused = await author.send(HtmlForm(page), TITLE_AND_REASONS | typed)
+    assert "The free number is 第七条之二" in text_of(refused)
+
+    draft = await save(author, refused, {"changes-1-texts": "第七条之二自明年起施行。"})
+
+    assert [change["id"] for change in draft["changes"]] == ["art_7-1", "art_7-2"]
+
+
 async def test_a_voting_period_of_zero_days_is_refused_and_can_be_corrected(
     author: PortalClient,
 ) -> None:

@@ -1,5 +1,7 @@
 """A text cites a provision if it contains its label. A new provision that its own draft cites keeps its number."""
 
+from typing import Any
+
 import pytest
 
 from services.amendments.convention.domain.changes import (
@@ -54,6 +56,34 @@ def test_a_cited_number_does_not_move_up_into_a_gap() -> None:
         BASE.renumber(draft)
 
     assert refusal.value.facts["free_label"] == "第一条之一"
+
+
+@pytest.mark.parametrize("cited", [[0], [1], [2], [0, 1], [0, 2], [1, 2], [0, 1, 2]])
+@pytest.mark.parametrize("shift", [1, -1], ids=["first number taken", "gap"])
+def test_following_the_refusals_cites_the_same_of_several_new_articles(
+    cited: list[int], shift: int
+) -> None:
+    labels = {f"art_1-{number}": f"第一条之{word}" for number, word in enumerate("一二三四", 1)}
+    taken = [InsertProvision("art_1-1", NEW_WORDING)] if shift == 1 else []
+    base = BaseVersion(2, apply_text_changes(BASE.text, taken), BASE.rulebook)
+    ids = list(labels)[:3] if shift == 1 else list(labels)[1:]
+    citations = {index: labels[ids[index]] for index in cited}
+
+    for _ in range(len(cited) + 1):
+        citing = ReplaceProvision("art_4", wording("、".join(citations.values())))
+        try:
+            saved = base.renumber(
+                a_draft(*(InsertProvision(id, NEW_WORDING) for id in ids), citing)
+            )
+        except CitedNumberUnavailable as refusal:
+            facts: Any = refusal.facts
+            ids = [facts["ids_to_move"].get(id, id) for id in ids]
+            citations = {
+                index: facts["free_label"] if label == facts["label"] else label
+                for index, label in citations.items()
+            }
+
+    assert citations == {index: labels[saved.changes[index].id] for index in cited}
 
 
 def test_an_item_moves_with_its_article_if_only_the_item_is_cited() -> None:
