@@ -133,6 +133,7 @@ READS: Mapping[str, tuple[Stage, Who, str]] = {
     "read_violation_case": (served_by_officer, Who.CASE_OFFICER, ""),
     "list_merged_statements": (served_by_officer, Who.CASE_OFFICER, "/merged-statements"),
     "read_case_postings": (served_by_officer, Who.CASE_OFFICER, "/postings"),
+    "read_publication_terms": (decided_case, Who.CASE_OFFICER, "/publication"),
     "read_standing": (decided_case, Who.CASE_OFFICER, "/standing"),
     "read_violation_case_docket": (served_by_officer, Who.CASE_OFFICER, "/docket"),
     "read_inspection": (an_inspection, Who.CASE_OFFICER, ""),

@@ -9,6 +9,7 @@ from typing import Any, Literal
 from services.cases.docket.domain.acts import Addendum, Measure, Publication, ResultText, Verdict
 from services.cases.docket.domain.lifecycle import Action
 from services.cases.docket.domain.matter import DocketEntry, Matter
+from shared.kernel.actor import Subject
 from shared.kernel.text import shortened
 
 RULINGS = (Action.DECISION, Action.DISCONTINUANCE, Action.RECONSIDERATION)
@@ -107,8 +108,15 @@ def approved_result_text(matter: Matter, reasons: str, *, has_four_eyes: bool) -
         isinstance(submitted, Publication) and submitted.redactions
     )
     repeats_reasons = submitted.text == ResultText(reasons) and not has_additions
-    is_covered_by_ruling = latest.subject == ruling.subject or repeats_reasons
-    return submitted if is_covered_by_ruling or not has_four_eyes else None
+    needs_approval = own_text_needs_approval(matter, latest.subject, has_four_eyes=has_four_eyes)
+    return submitted if repeats_reasons or not needs_approval else None
+
+
+def own_text_needs_approval(matter: Matter, author: Subject | None, *, has_four_eyes: bool) -> bool:
+    """Check whether a second officer must approve a result text by ``author`` that is not just the ruling's reasons."""
+    rulings = [entry for entry in matter.entries if entry.action in RULINGS]
+    made_ruling = bool(rulings) and rulings[-1].subject == author
+    return has_four_eyes and not made_ruling
 
 
 def blocked_text_notice(reasons: str) -> ResultText:

@@ -14,6 +14,7 @@ from services.cases.results.errors import NobodyCleared
 from services.cases.violations.api.routers import ACCUSES, case_router
 from services.cases.violations.schemas import (
     AddAddendum,
+    PublicationTermsOut,
     PublishResult,
 )
 from services.cases.violations.usecases import publication
@@ -22,6 +23,13 @@ from shared.http.responses.etags import IfMatch, RequiredIfMatch
 from shared.http.routes.document_numbers import NUMBER_ERRORS
 
 router = case_router()
+
+
+@router.get("/{id}/publication", summary="Check whether your text of a result needs approval")
+async def read_publication_terms(id: CaseId, ctx: CurrentContext) -> PublicationTermsOut:
+    """Tells an officer, before publishing the result, whether members would see its text at once."""
+    needs_approval = await publication.needs_second_officer(ctx.db, id, ctx.actor)
+    return PublicationTermsOut(own_text_needs_approval=needs_approval)
 
 
 @router.post(

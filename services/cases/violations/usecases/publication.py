@@ -10,16 +10,20 @@ from services.cases.docket.domain.acts import (
 )
 from services.cases.docket.domain.lifecycle import (
     Action,
+    Capacity,
     CaseStatus,
 )
 from services.cases.docket.domain.matter import Matter
 from services.cases.docket.domain.outcome import outcome_of
 from services.cases.docket.store.matters import (
+    get_matter,
     text_of,
 )
+from services.cases.docket.store.visibility import is_from_outside
 from services.cases.docket.usecases.alerts import notify_officers
 from services.cases.docket.usecases.docket import (
     EntryContent,
+    capacities_of,
     enter,
 )
 from services.cases.results.domain.editions import (
@@ -28,15 +32,17 @@ from services.cases.results.domain.editions import (
     WithdrawnMeasure,
     approved_result_text,
     last_ruling,
+    own_text_needs_approval,
     withdrawn_measure,
 )
 from services.cases.results.errors import NobodyCleared
 from services.cases.results.store import add_result, editions_in, find_unannounced_result, result_of
 from services.cases.results.usecases import answer_reports
 from shared.contracts.cases import ResultPublished, TextApplied
-from shared.db.transaction import Transaction
+from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor
 from shared.kernel.document_numbers import DocumentNumber
+from shared.kernel.errors import NotFound
 from shared.kernel.time_limits import civil_day
 from shared.kernel.versions import ExpectedVersions
 from shared.stores.rulebook.rulebooks import rulebook_in_force
@@ -50,6 +56,18 @@ async def tell_of_results(tx: Transaction) -> int:
     """
     name = await find_unannounced_result(tx)
     return len(await tx.publish(TextApplied(name=name))) if name else 0
+
+
+async def needs_second_officer(db: Reader, case_id: str, actor: Actor) -> bool:
+    """Check whether the caller's own text of a case's result would await approval. Raises ``NotFound`` for others than
+    officers.
+    """
+    matter = await get_matter(db, case_id, actor)
+    if not (Capacity.ORGAN in capacities_of(matter, actor) or is_from_outside(actor, case_id)):
+        raise NotFound
+
+    has_four_eyes = (await rulebook_in_force(db)).has_four_eyes
+    return own_text_needs_approval(matter, actor.subject, has_four_eyes=has_four_eyes)
 
 
 async def publish_result(

@@ -86,6 +86,10 @@ class CaseFinding(Model):
         return "no_breach" if self.verified else "unproven"
 
 
+class PublicationTerms(Model):
+    own_text_needs_approval: bool
+
+
 class OutcomeInForce(Model):
     """The findings and the sanction that are in force after all rulings so far, or after one docket entry.
 
@@ -261,6 +265,9 @@ class ViolationCasesApi(Endpoints):
 
     async def standing(self, id: str, entry: int | None = None) -> OutcomeInForce:
         return await self._get(OutcomeInForce, CASES, id, "standing", entry=entry)
+
+    async def publication_terms(self, id: str) -> PublicationTerms:
+        return await self._get(PublicationTerms, CASES, id, "publication")
 
     async def with_document(self, number: str, limit: int) -> Listing[Case]:
         return await self._get(Listing[Case], CASES, document_number=number, limit=limit)

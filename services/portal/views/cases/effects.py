@@ -8,7 +8,6 @@ from typing import Annotated
 from fastapi import APIRouter, Query, Response
 from pydantic import BaseModel
 
-from services.portal.client.lookups import Ratio
 from services.portal.views.cases.loading import LoadedCase, load_case
 from services.portal.web.effects import (
     EffectPage,
@@ -16,13 +15,11 @@ from services.portal.web.effects import (
     effect_response,
     past_date_warning,
     read_today,
-    rule_in,
 )
 from services.portal.web.formats import Formats
 from services.portal.web.i18n import _, localized
 from services.portal.web.page import Page
 from services.portal.web.params import OptionalDate
-from shared.kernel.switches import TWO_PERSON_RULE, is_on
 
 router = APIRouter(prefix="/violation-cases")
 
@@ -74,18 +71,15 @@ async def appeal_decision_effect(
 
 @router.get("/{id}/publication/effect")
 async def publication_effect(page: EffectPage, id: str) -> Response:
-    file, rulebook = await asyncio.gather(load_case(page, id), page.api.lookups.rulebook())
+    file, terms = await asyncio.gather(
+        load_case(page, id), page.api.violation_cases.publication_terms(id)
+    )
 
     findings = file.standing.findings if file.standing else ()
-    author = file.ruling.subject if file.ruling else None
-    is_own_ruling = author is not None and author.sub == file.account
-    switch = rule_in(rulebook, TWO_PERSON_RULE).value
-    has_two_person_rule = isinstance(switch, Ratio) and is_on(TWO_PERSON_RULE, switch)
-
     sentences = describe_publication(
         _name_in(file),
         has_breach=any(finding.breach and finding.verified for finding in findings),
-        may_need_approval=has_two_person_rule and not is_own_ruling,
+        may_need_approval=terms.own_text_needs_approval,
     )
     return effect_response(sentences)
 

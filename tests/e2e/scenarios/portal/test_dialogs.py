@@ -116,12 +116,14 @@ async def test_the_text_of_a_result_awaits_approval_if_the_dialog_says_so(
     await work.decide(case)
 
     sentence = await dialog(await officer(work, by), f"{page_of(case)}/publication")
+    terms = await work.scenario.officer(by).get(f"/v1{page_of(case)}/publication")
     number = (await work.publish(case, by=by))["result_number"]
 
     result = await work.scenario.unit(OTHER).get(f"/v1/case-results/{number}")
     assert f"{ACCUSED} has breached the convention" in sentence
     assert work.scenario.units[RESPONDENT] in str(result)
     assert ("second case officer" not in sentence) == (FACTS in str(result)) == is_rulings_author
+    assert terms["own_text_needs_approval"] != is_rulings_author
 
 
 # Ruling on a case, and on an appeal
