@@ -14,24 +14,27 @@ def name_contact_person(
 ) -> list[ParticularsChanged]:
     """Make ``name`` the contact person from today, and return the facts to record.
 
-    A former member's details get no new version, so its last one is corrected.
+    For a former member, this applies from the day on which it left. An annulled entry gets no new version, which would
+    not count as part of that entry: its last one is corrected.
     """
     name = name or None
-    present = particulars_row_on(member.particulars_day(at.today), member.particulars)
+    day = member.particulars_day(at.today)
+    present = particulars_row_on(day, member.particulars)
     if present.particulars.contact_person == name:
         return []
 
-    if not member.is_member:
+    if member.latest_period.entered_by_mistake:
         corrected = replace(present, particulars=replace(present.particulars, contact_person=name))
         member.particulars = [corrected if row is present else row for row in member.particulars]
         return []
 
+    day = max(day, present.valid_from)  # a backdated termination can precede the first version
     member.particulars = history_with_changes(
         member.particulars,
         {CONTACT_PERSON: name},
-        valid_from=at.today,
-        today=at.today,
+        valid_from=day,
+        today=day,
         register_version=at.register_version,
         by_registrar=by_registrar,
     )
-    return [ParticularsChanged(particulars_row_on(at.today, member.particulars))]
+    return [ParticularsChanged(particulars_row_on(day, member.particulars))]

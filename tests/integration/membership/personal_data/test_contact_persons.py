@@ -127,6 +127,21 @@ async def test_a_former_members_contact_person_is_retained_and_then_deleted_as_p
     assert await stored(office) == set()
 
 
+async def test_a_former_members_new_contact_person_does_not_take_the_predecessors_place(office):
+    unit = await member(office)
+    await second(office).post(f"{await record_ending(office, unit)}/confirmation")
+    await office.skip(40 * DAY)
+    await office.run_timer("end_memberships")
+
+    body = {"contact_person": "秦朗", "postal_address": None, "function": None, "remark": None}
+    headers = {"If-Match": "*"}
+    await office.registrar.request("PUT", f"{unit.path}/extras", body, headers=headers, expect=200)
+
+    found = await preview(office, await request_for(office, NAME))
+    assert NAME in found
+    assert "秦朗" not in found
+
+
 @slow
 async def test_a_phone_number_is_also_erased_where_it_stood_beside_another_address(office):
     unit = await member(office)

@@ -84,11 +84,12 @@ def test_without_a_contact_person_the_next_mandate_is_named_after_the_address():
     assert mandate_after_naming(invited("杨柳"), None).name == "info@a.example"
 
 
-def test_a_former_members_contact_person_is_corrected_without_a_new_version():
+def test_a_former_members_contact_person_gets_a_version_from_the_day_of_leaving():
     unit = invited("杨柳")
     unit.announce_withdrawal("end_1", None, AT_ONCE, moment())
 
-    facts = name_contact_person(unit, "杨柳青", moment(register_version=9), by_registrar=True)
+    later = replace(moment(register_version=9), now=NOW + 9 * DAY)
+    (fact,) = name_contact_person(unit, "秦朗", later, by_registrar=True)
 
-    assert facts == []
-    assert [row.particulars.contact_person for row in unit.particulars] == ["杨柳青"]
+    assert fact.row.valid_from == TODAY
+    assert [row.particulars.contact_person for row in unit.particulars] == ["杨柳", "秦朗"]
