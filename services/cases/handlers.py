@@ -12,6 +12,7 @@ from services.cases.memberships.usecases import (
 )
 from services.cases.officers.usecases import alert_to_mandates, follow_officer
 from services.cases.overview.usecases.upkeep import follow_days
+from services.cases.results.store import save_rejected_names
 from services.cases.violations.domain import Version
 from services.cases.violations.store import save_version_copy
 from shared.contracts.amendments import (
@@ -29,6 +30,7 @@ from shared.contracts.membership import (
     MemberParticularsChanged,
     RepresentativeAppointed,
 )
+from shared.contracts.membership_names import NameRejected
 from shared.contracts.membership_officers import MandatesDisclaimed, OfficerChanged
 from shared.db.transaction import Transaction
 from shared.logs import get_logger
@@ -68,6 +70,12 @@ async def when_register_changed(tx: Transaction, changes: Sequence[RegisterChang
     ]
     if new_mandates:
         await alert_to_mandates(tx, new_mandates)
+
+
+async def when_name_rejected(tx: Transaction, event: NameRejected) -> None:
+    """Store a name that the registrars have rejected, so that it finds no case result."""
+    names = {name for name in (event.legal_name_zh, event.legal_name_en) if name}
+    await save_rejected_names(tx, event.member_id, names)
 
 
 async def when_cancellation_moot(tx: Transaction, event: MemberCancellationMoot) -> None:
@@ -114,6 +122,7 @@ def _roster_handlers(event: type[Event]) -> list[EventHandler]:
 
 EVENT_HANDLERS: EventHandlers = {
     **{event: _roster_handlers(event) for event in ROSTER_EVENTS},
+    NameRejected: [each(when_name_rejected)],
     MemberCancellationMoot: [each(when_cancellation_moot)],
     MemberCancellationCounted: [each(when_cancellation_counted)],
     RegisterChangeRefused: [each(apply_to_matters)],

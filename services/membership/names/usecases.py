@@ -29,6 +29,7 @@ from services.membership.register.usecases import (
     lock_register,
 )
 from shared.contracts.membership import MemberRecordChanged
+from shared.contracts.membership_names import NameRejected
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, subject_of
 from shared.stores.rulebook.rulebooks import rulebook_in_force
@@ -57,7 +58,25 @@ async def decide_name(tx: Transaction, id: str, status: NameStatus, by: Actor) -
             declarations = await store.names_declared_by(tx, member.id)
             await _notify_of_rejection(tx, member, decided, declarations)
             await _revert_name(tx, register, member, decided, declarations)
+            await publish_rejections(tx)
     return decided
+
+
+async def publish_rejections(tx: Transaction) -> int:
+    """Tell the other services of each rejected name once, and return the number of events.
+
+    This also runs as a timer, because a rejection under 0.7.0 has no event.
+    """
+    events = [
+        NameRejected(
+            name_id=name.id,
+            member_id=name.member_id,
+            legal_name_zh=name.legal_name_zh,
+            legal_name_en=name.legal_name_en,
+        )
+        for name in await store.unpublished_rejections(tx)
+    ]
+    return len(await tx.publish(*events))
 
 
 async def _notify_of_rejection(

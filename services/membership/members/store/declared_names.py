@@ -16,6 +16,7 @@ from services.membership.register.domain.particulars import ParticularsRow
 from services.membership.register.store.register import HAS_EFFECT
 from services.membership.register.store.rows import row_or_404
 from services.membership.register.tables import particulars
+from shared.db.event_tables import announcement_counts
 from shared.db.pagination import paginated
 from shared.db.rows import from_row, from_rows, to_row
 from shared.db.transaction import Reader, Transaction
@@ -28,6 +29,10 @@ _OF_MEMBERS = (
     .order_by(*_OLDEST_FIRST)
 )
 _BY_ID = select(declared_names).where(declared_names.c.id == bindparam("id"))
+_UNPUBLISHED_REJECTIONS = select(declared_names).where(
+    declared_names.c.status == NameStatus.REJECTED,
+    ~exists().where(announcement_counts.c.aggregate_id == declared_names.c.id),
+)
 
 _TAKES_EFFECT = exists().where(
     particulars.c.member_id == declared_names.c.member_id,
@@ -61,6 +66,11 @@ def has_rejected_name(details: FromClause = particulars) -> ColumnElement[bool]:
 async def names_declared_by(db: Reader, *member_ids: str) -> list[DeclaredName]:
     """Return the declarations of the given members, oldest first."""
     return from_rows(DeclaredName, await db.rows(_OF_MEMBERS, ids=list(member_ids)))
+
+
+async def unpublished_rejections(db: Reader) -> list[DeclaredName]:
+    """Return the rejected names about which no event has been published."""
+    return from_rows(DeclaredName, await db.rows(_UNPUBLISHED_REJECTIONS))
 
 
 async def get_declared_name(db: Reader, id: str) -> DeclaredName:

@@ -6,9 +6,13 @@ import pytest
 import pytest_asyncio
 
 from deploy.demo.association import finding
+from shared.contracts.base import envelope
+from shared.contracts.membership_names import NameRejected
+from shared.kernel.ids import new_id
 from shared.kernel.time_limits import civil_day
 from tests.support.cases.office import CaseOffice
 from tests.support.cases.violation_case import Case
+from tests.support.messaging.event_pipeline import consume_events
 from tests.support.postgres import ZONE
 
 pytestmark = pytest.mark.slow
@@ -61,6 +65,32 @@ async def test_a_result_is_found_by_its_year_and_by_the_name_of_the_unit(
     by_name = await officer.get("/v1/case-results", params={"q": respondent["legal_name_zh"]})
     assert [result["number"] for result in by_name["items"]] == [circular["number"]]
     assert clear["member_id"] is None
+
+
+@pytest.mark.parametrize(
+    ("names", "is_found"),
+    [(["冒用", "正名"], False), (["冒用", "正名", "冒用"], True)],
+    ids=["replaced", "entered by a registrar after all"],
+)
+async def test_a_rejected_name_finds_a_result_only_while_the_member_has_it(
+    office_with_results: CaseOffice, names: list[str], is_found: bool
+) -> None:
+    office, officer = office_with_results, office_with_results.officer()
+    member_id = (await officer.get("/v1/case-results/1"))["member_id"]
+    for name in ("旧名", *names):
+        office.register.change_particulars(member_id, "access", name=name)
+    await office.sync_roster()
+    rejected = office.register.changes[-len(names)].model_dump()["legal_name_zh"]
+    assert await officer.list_all("/v1/case-results?q=冒用")
+
+    event = NameRejected(
+        name_id=new_id("nam"), member_id=member_id, legal_name_zh=rejected, legal_name_en=None
+    )
+    sent = envelope(event, id=new_id("evt"), sequence=1, time=office.register.now)
+    await consume_events(office.database, office.service.handlers, [sent])
+
+    assert bool(await officer.list_all("/v1/case-results?q=冒用")) == is_found
+    assert await officer.list_all("/v1/case-results?q=旧名")
 
 
 async def test_summary_defaults_to_the_first_sentences_of_the_text(

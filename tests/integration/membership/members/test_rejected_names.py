@@ -4,6 +4,7 @@ import pytest
 
 from deploy.demo.caller import Caller, path_of
 from shared.contracts.membership import MemberRecordChanged
+from shared.contracts.membership_names import NameRejected
 from tests.support.membership.member_changes import change_particulars
 from tests.support.membership.office import DAY, MembershipOffice, Unit
 
@@ -111,3 +112,24 @@ async def test_a_replaced_name_needs_a_check_only_if_it_was_in_effect(office, da
 
     listed = await office.registrar.list_all("/v1/declared-names")
     assert [declared["legal_name_zh"] for declared in listed] == to_check
+
+
+async def test_the_other_services_are_told_once_of_a_rejection(office):
+    await rename(office, await office.member(), REJECTED)
+
+    await reject_oldest(office)
+    at_once = await office.published_events(NameRejected)
+    await office.run_timer("publish_rejections")
+
+    assert [event.data["legal_name_zh"] for event in at_once] == [REJECTED]
+    assert await office.published_events(NameRejected) == at_once
+
+
+async def test_a_rejection_without_an_event_is_published_by_the_timer(office):
+    await rename(office, await office.member(), REJECTED)
+    async with office.database.begin() as tx:
+        await tx.run("UPDATE declared_names SET status = 'rejected'")
+
+    await office.run_timer("publish_rejections")
+
+    assert len(await office.published_events(NameRejected)) == 1
