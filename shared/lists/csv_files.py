@@ -45,7 +45,7 @@ def text_rows(text: TextIO, max_columns: int) -> Iterator[NumberedCells]:
             row_length += len(line)
             if row_length > MAX_ROW_LENGTH:
                 raise OverflowError
-            yield line
+            yield line.replace("\0", "\ufffd")  # PostgreSQL cannot store a null character
 
     reader = csv.reader(lines(), strict=True, delimiter=separator)
     while True:

@@ -72,3 +72,10 @@ def test_a_list_that_is_mostly_symbols_is_read(encoding: str) -> None:
     sheet = csv_sheet(f"单位名称,等级\n{','.join(row)}".encode(encoding))
 
     assert [cells for _, cells in sheet.rows] == [["单位名称", "等级"], row]
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-16"])
+def test_a_null_character_is_marked_as_garbled(encoding: str) -> None:
+    sheet = csv_sheet("单位名称,邮箱\n甲\0公司,a@unit.example".encode(encoding))
+
+    assert [cells[0] for _, cells in sheet.rows] == ["单位名称", "甲\ufffd公司"]
