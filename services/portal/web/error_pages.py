@@ -117,6 +117,13 @@ async def http_error(request: Request, error: HTTPException) -> Response:
     return response
 
 
+def address_too_long(request: Request) -> Response:
+    """Render the 414 page. Its links do not repeat the address."""
+    page = page_of(request)
+    page.address = "/"
+    return error_page(page, Refused(HTTPStatus.REQUEST_URI_TOO_LONG, {"code": "address_too_long"}))
+
+
 def error_page(page: Page, refusal: Refused) -> Response:
     """Render a refusal without calling the API. If a form was submitted, the page shows its input again."""
     logged_id = refusal.problem.get("request_id") or request_id.get()

@@ -13,6 +13,7 @@ MESSAGES = {
     "acts_for_another": _l(
         "You switched organization after opening this form, perhaps in another window. Nothing was sent."
     ),
+    "address_too_long": _l("The address is too long. If you searched, use fewer words."),
     "body_too_slow": _l("The connection was too slow or was interrupted. Please try again."),
     "cross_site_form": _l("This form came from another website, so it was not accepted."),
     "cursor_invalid": _l("This link has expired. Open the list again."),
