@@ -30,7 +30,8 @@ COLUMN_ALIASES = {
 }
 """The alternative header names that are accepted for each column, separated by spaces."""
 
-_NOTE = re.compile(r"[(（\[【].*?[)）\]】]")
+_NOTE = re.compile(r"[(（\[【][^)）\]】\n]*(?P<close>[)）\]】])?")
+"""Also matches a bracket that is never closed. Failing at each of many such brackets would take quadratic time."""
 _PUNCTUATION = re.compile("([;；,，、/|\n])")
 
 
@@ -41,7 +42,7 @@ def column_for_header(name: str, among: Mapping[str, str] | None = None) -> str:
     default ``COLUMN_ALIASES``.
     """
     columns_by_alias = among or _ALIAS_INDEX
-    without_notes = _NOTE.sub("", name)
+    without_notes = _NOTE.sub(lambda note: "" if note["close"] else note[0], name)
     parts = re.split("[/／或]", without_notes)
     if parts == [name]:
         return columns_by_alias.get(_normalize_header(name), "")

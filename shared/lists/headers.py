@@ -34,7 +34,7 @@ _OWN_GROUP = re.compile(
     r"|member|company|basic|general|contact|details?|info(rmation)?|\W)*"
 )
 """Matches a heading over several columns that describe the member itself."""
-_GROUP_ENDING = re.compile(r"(?i)(基本)?(信息|情况|资料)$|\s+(details|info(rmation)?)$")
+_GROUP_ENDING = re.compile(r"(?i)(基本)?(信息|情况|资料)$|(?<!\s)\s+(details|info(rmation)?)$")
 _TITLE = re.compile(
     r"(?i)[:：]|截[至止]|(名单|名册|名录|表|list)\W*$|^附件|\d\s*月|\d[-/.]\d|.{31}"
 )

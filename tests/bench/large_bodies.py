@@ -119,8 +119,9 @@ async def _found_convention(meter: Meter, world: World) -> None:
     """Measure the routes that import and found the convention, which succeed only once."""
     importing = Request("POST", "/v1/convention/imports", Who.SECRETARY)
     for what, text, valid in (
-        ("a convention of one-word lines", "词\n" * size(149_000, 2_000), False),
-        ("a convention of equal articles", "第一条 词。\n" * size(42_000, 500), False),
+        ("a convention of too many lines", "词\n" * 149_000, False),
+        ("a convention of one-word lines", "词\n" * size(10_000, 2_000), False),
+        ("a convention of equal articles", "第一条 词。\n" * size(10_000, 500), False),
         ("a convention of 900 articles", large.convention(CHARACTERS, size(900, 50)), True),
         ("a convention of 100 articles", large.convention(CHARACTERS), True),
     ):
@@ -248,3 +249,4 @@ async def _member_lists(meter: Meter, world: World) -> None:
     )
     await meter.import_list(world, "a wide list", large.wide_list(FILE_BYTES, ROWS), "checked")
     await meter.import_list(world, "a file of tiny cells", large.many_cells(FILE_BYTES), "refused")
+    await meter.import_list(world, "a cell of open brackets", ("（" * 130_000).encode(), "refused")

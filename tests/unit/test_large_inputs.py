@@ -1,18 +1,24 @@
 """Limits on the work and memory that large inputs cause. `make bench only=large_bodies` measures the run times."""
 
 from dataclasses import replace
+from datetime import date
 
 import pytest
 
 from services.amendments.convention.domain.changes import InsertProvision, apply_text_changes
 from services.amendments.convention.domain.redline import DiffBudget, diff_texts
+from services.amendments.days_off.domain.parser import DayTexts, parse_days
+from services.amendments.text_import.domain.marks import parse_marked_lines
 from services.amendments.text_import.domain.text import read_published_text
 from services.notifications.notices.domain.reply_slip import parse_questions
+from services.portal.views.convention.doubts import with_decisions
 from shared.kernel.addresses import normalize_email
 from shared.kernel.errors import MAX_LISTED_ERRORS, Invalid
 from shared.kernel.names import normalize_name, normalize_pasted
 from shared.lists.cells import LazyRows, non_blank_rows
+from shared.lists.columns import column_for_header
 from shared.lists.csv_files import csv_sheet
+from shared.lists.headers import find_header
 from shared.lists.table import find_table
 from tests.support.checks import large_inputs as large
 from tests.support.checks.cost import executed_lines, peak_megabytes
@@ -74,3 +80,53 @@ def test_a_long_run_of_combining_marks_is_not_sorted(normalize) -> None:
 def test_validation_error_builds_a_limited_number_of_details() -> None:
     errors = ({"code": number} for number in range(10**6))
     assert len(Invalid(errors=errors).errors) == next(errors)["code"] == MAX_LISTED_ERRORS
+
+
+# A pattern that takes quadratic time would need many minutes for each of the following inputs.
+RUN = 500_000
+
+
+@pytest.mark.parametrize("bracket", "（([【")
+def test_a_header_with_many_open_brackets_is_read(bracket: str) -> None:
+    assert column_for_header(f"单位名称（必填）{bracket * RUN}") == "legal_name_zh"
+
+
+def test_a_group_of_columns_with_many_spaces_is_read() -> None:
+    upper = ["单位名称", "信用代码", f"a{' ' * RUN}b", ""]
+
+    header = find_header([(1, upper), (2, ["", "", "电话", "邮箱"])], 2)
+
+    assert header.names == ["单位名称", "信用代码", "电话", "邮箱"]
+
+
+def test_a_label_with_many_spaces_is_read() -> None:
+    page = f"§ 1 甲。\n§{' ' * RUN}2 乙。"
+
+    text = read_published_text(page, {"zh": "公约", "en": None}).text
+
+    assert list(text.by_id) == ["art_1", "art_2"]
+
+
+def test_many_empty_bold_marks_are_read() -> None:
+    (line,) = parse_marked_lines(f"{'** **' * RUN}甲")
+
+    assert line.text.endswith("甲")
+
+
+def test_decisions_do_not_search_the_whole_text_each() -> None:
+    lines = [f"? + 第{number}款" for number in range(1_000)]
+    decisions = [(line, "//") for line in reversed(lines)]
+
+    with executed_lines("convention/doubts") as executed:
+        decided = with_decisions("\n".join(lines), decisions)
+
+    assert decided == "\n".join(lines).replace("? +", "//")
+    assert executed.value < 50_000
+
+
+def test_a_holiday_notice_with_many_spaces_in_a_date_is_read() -> None:
+    notice = f"2027年10月1日放假。\n国务院 2026年11月1{' ' * RUN}日 印"
+
+    parsed = parse_days(DayTexts(year=2027, days_off=notice))
+
+    assert (date(2027, 10, 1), True) in parsed.entries

@@ -101,7 +101,7 @@ async def import_text(
 
     Put each paragraph on its own line, and one language after the other. The title determines which text is legally
     binding: the Chinese one, or the English one if the title is only in English. To import a Word or PDF file, get its
-    text from `POST /v1/convention/extractions` first.
+    text from `POST /v1/convention/extractions` first. The text can have 10,000 lines, including blank ones.
 
     The response includes `marked`, which is your text with a mark before each line that shows how the line was read. If
     any line needs a decision or a correction, nothing is imported. The error `published_text_unreadable` then lists

@@ -206,7 +206,7 @@ WORK_MOVED_TO = _pattern(rf"(?<=放假[(,]|休息[(,])调[至到](?={_DATES}[上
 SUGGESTION = _pattern(r"(?:^|(?<=[。;]))\s*(?:鼓励|提倡)[^。;]*")
 
 _FULL_DATE = (
-    rf"(?:\d{{4}}\s*[年./-]\s*\d\d?\s*[月./-]\s*\d\d?\s*日? | 二\S{{3}}年{NUMERAL}+月{NUMERAL}+日)"
+    rf"(?:\d{{4}}\s*[年./-]\s*\d\d?\s*[月./-]\s*\d\d?\s*+日? | 二\S{{3}}年{NUMERAL}+月{NUMERAL}+日)"
 )
 LONE_DATE = _pattern(rf"\s*{_FULL_DATE}\s*")
 SIGNATURE = _pattern(

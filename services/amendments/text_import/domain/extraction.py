@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import Literal
 
 from services.amendments.convention.domain.labels import parse_labels
-from services.amendments.text_import.domain.marks import LEFT_OUT, is_sentence
+from services.amendments.text_import.domain.marks import LEFT_OUT, has_too_many_lines, is_sentence
 from shared.kernel.file_types import ENCRYPTED_OFFICE, OLD_OFFICE, PDF, PICTURES, ZIP, file_type_of
 from shared.kernel.text import Text, clean_text
 
@@ -120,7 +120,7 @@ def extraction_of(
 
     if not body:
         return "empty"
-    if len(text) > MAX_IMPORT_LENGTH:
+    if len(text) > MAX_IMPORT_LENGTH or has_too_many_lines(text):
         return "too_large"
     return Extraction(text, frozenset(warnings))
 

@@ -5,6 +5,7 @@ leaves the line out. ``?`` precedes a mark that is only a guess.
 """
 
 import re
+from collections import defaultdict, deque
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
@@ -97,13 +98,17 @@ def with_decisions(text: str, decisions: Iterable[tuple[str, str]]) -> str:
     Lines are found by their content, because the secretary may also have edited the text.
     """
     lines = text.split("\n")
-    unvisited = {index: line.strip() for index, line in enumerate(lines)}
+    unvisited = defaultdict[str, deque[int]](deque)
+    for index, line in enumerate(lines):
+        if line.lstrip().startswith("?"):
+            unvisited[line.strip()].append(index)
+
     for shown, mark in decisions:
-        index = next((index for index, line in unvisited.items() if line == shown), None)
-        if index is None:
+        if not unvisited[shown]:
             continue
 
-        guess = _GUESS.fullmatch(unvisited.pop(index))
+        index = unvisited[shown].popleft()
+        guess = _GUESS.fullmatch(shown)
         if guess and mark:
             _guessed_mark, line_text = guess.groups()
             lines[index] = f"{mark} {line_text}"
