@@ -278,3 +278,19 @@ async def test_a_reply_that_the_office_entered_is_marked_and_is_no_reading(
     assert await old.rows(
         "SELECT read_at IS NOT NULL, acknowledged_by_office FROM notice_readings"
     ) == [expected]
+
+
+async def test_a_refused_text_keeps_its_state_under_the_new_name(old):
+    await old.execute("""
+        INSERT INTO refused_texts (notice_id, state, since, refused_by, refused_at, refusal, retries)
+        SELECT state, state, now(), '{}', now(), '554 Spam', 0
+        FROM unnest(ARRAY['suspect', 'on_trial', 'set_aside']) AS state
+    """)
+
+    await old.upgrade()
+
+    assert dict(await old.rows("SELECT notice_id, state FROM refused_texts")) == {
+        "suspect": "refused_often",
+        "on_trial": "retesting",
+        "set_aside": "set_aside",
+    }

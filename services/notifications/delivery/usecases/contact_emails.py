@@ -19,7 +19,7 @@ from services.notifications.encryption import Keyring
 from services.notifications.endpoints.domain.endpoint import MAILTO
 from services.notifications.endpoints.domain.signing import webhook_id
 from services.notifications.endpoints.store import names_if_shared
-from services.notifications.mail.domain.blame import Verdict
+from services.notifications.mail.domain.blame import Assessment
 from services.notifications.mail.store.emails import WaitingEmail
 from services.notifications.mail.store.mailbox import seconds_until_probe
 from services.notifications.mail.usecases.changed_circulars import (
@@ -145,11 +145,11 @@ class ContactQueue:
     async def record(
         self,
         tx: Transaction,
-        attempts: Sequence[tuple[MailAttempt[DeliveryRun], Verdict]],
+        attempts: Sequence[tuple[MailAttempt[DeliveryRun], Assessment]],
         unsent: Sequence[DeliveryRun],
     ) -> None:
         """Add the attempts to the delivery log, and release all leases."""
-        reports = [self._report(attempt, verdict) for attempt, verdict in attempts]
+        reports = [self._report(attempt, assessment) for attempt, assessment in attempts]
         reports += [RunReport(run, is_over=True, failing_since=run.failing_since) for run in unsent]
 
         await record_reports(tx, reports)
@@ -173,8 +173,8 @@ class ContactQueue:
         email = shared.render(link, unit, mailing_list)
         return self._composer.add_headers(email, address, message_id, mailing_list)
 
-    def _report(self, sent: MailAttempt[DeliveryRun], verdict: Verdict) -> RunReport:
-        """Convert an attempt to a report for the delivery log, with the retry that the verdict allows."""
+    def _report(self, sent: MailAttempt[DeliveryRun], assessment: Assessment) -> RunReport:
+        """Convert an attempt to a report for the delivery log, with the retry that the assessment allows."""
         run = sent.email.item
         (delivery,) = run.deliveries
         started_at = run.taken_at + sent.delay
@@ -188,7 +188,7 @@ class ContactQueue:
         )
 
         if attempt.outcome.is_failure:
-            pause = verdict.retry_delay(
+            pause = assessment.retry_delay(
                 sent.response,
                 delivery.failures,
                 now=started_at,
@@ -198,13 +198,13 @@ class ContactQueue:
                 attempt,
                 status=DeliveryStatus.FAILED if pause is None else DeliveryStatus.PENDING,
                 pause=pause,
-                cost=verdict.cost,
-                is_missing=attempt.is_missing and not verdict.spares_address,
-                blames_text=verdict.blames_text,
+                cost=assessment.cost,
+                is_missing=attempt.is_missing and not assessment.spares_address,
+                blames_text=assessment.blames_text,
             )
 
         outage_start = run.failing_since
-        if not verdict.spares_address:
+        if not assessment.spares_address:
             outage_start = failing_since(outage_start, attempt.outcome, started_at)
         return RunReport(run, [attempt], is_over=True, failing_since=outage_start)
 

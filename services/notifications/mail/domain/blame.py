@@ -3,7 +3,7 @@
 The words of a refusal often do not tell, so the rule also uses the history of the address:
 
 - A failure before the server knows the recipient is always the mailbox's.
-- The first refusal of an address is evidence against the mailbox. It raises the alarm if its words blame the mailbox,
+- The first refusal of an address counts against the mailbox. It raises the alarm if its words blame the mailbox,
   or if it is the fifth in a row. An address that fails again says nothing about the mailbox, whatever the words.
 - The next accepted e-mail clears the alarm and settles the refusals before it. Without an alarm, those addresses have
   failed. After an alarm they are doubtful, until one of them accepts an e-mail and so proves that the outage was real.
@@ -11,7 +11,7 @@ The words of a refusal often do not tell, so the rule also uses the history of t
 The alarm usually pauses sending (a circuit breaker; RFC 5321, section 4.5.4.1). One e-mail at a time then probes the
 server. Failures that are blamed on the mailbox use none of an e-mail's attempts.
 
-``refused_texts.py`` adds a third culprit, the text.
+``refused_texts.py`` adds a third cause, the text.
 """
 
 from collections.abc import Collection, Sequence
@@ -34,7 +34,7 @@ FIRST_REFUSALS_FOR_ALARM = 5
 SILENCE_FOR_ALARM = timedelta(hours=1)
 """How long nothing must be accepted after an address that worked is refused, before the alarm is raised.
 
-A small association may never reach five addresses. The evidence is weak, so this alarm does not pause sending.
+A small association may never reach five addresses. This is a weak sign, so this alarm does not pause sending.
 """
 
 RETRY_WITHOUT_PAUSE = timedelta(minutes=30)
@@ -85,7 +85,7 @@ class AddressRecord:
 
     @property
     def is_first_refusal(self) -> bool:
-        """Whether the address is evidence against the mailbox."""
+        """Whether the address counts against the mailbox."""
         return self.standing is Standing.CLEAR and self.refused_at is not None
 
     @property
@@ -131,7 +131,7 @@ class MailboxAlarm:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Verdict:
+class Assessment:
     """What an attempt means for its e-mail.
 
     - ``cost``: how many of the e-mail's attempts it uses.
@@ -170,8 +170,8 @@ class Verdict:
         )
 
 
-GIVEN_UP = Verdict(cost=len(RETRY_SCHEDULE) + 1, blames_text=True)
-"""The verdict that uses up all attempts of an e-mail whose text is refused for good."""
+GIVEN_UP = Assessment(cost=len(RETRY_SCHEDULE) + 1, blames_text=True)
+"""The assessment that uses up all attempts of an e-mail whose text is refused for good."""
 
 
 @dataclass(slots=True)
@@ -179,35 +179,35 @@ class MailboxHealth:
     """The alarm and the history of addresses, which the methods update. Addresses are given as ``address_digest``.
 
     ``records`` must contain all unsettled addresses, and the known ones among those passed to the methods.
-    ``acquitted`` collects the addresses whose refusals proved to be the fault of the mailbox or of a text. Retry their
+    ``cleared`` collects the addresses whose refusals proved to be the fault of the mailbox or of a text. Retry their
     e-mails at once, with all their attempts.
     """
 
     alarm: MailboxAlarm | None = None
     records: dict[str, AddressRecord] = field(default_factory=dict)
-    acquitted: set[str] = field(default_factory=set)
+    cleared: set[str] = field(default_factory=set)
 
-    def judge(
+    def assess(
         self, address: str, response: AttemptResponse, *, started_at: datetime, now: datetime
-    ) -> Verdict:
+    ) -> Assessment:
         """Record the result of an attempt, and decide whose fault a failure is."""
         if response.outcome is AttemptOutcome.DELIVERED:
             self._settle_refusals(self.record_of(address), started_at=started_at, now=now)
             self.records[address] = AddressRecord(has_worked=True, tried_at=started_at)
-            return Verdict(cost=0)
+            return Assessment(cost=0)
         if response.step is None:
-            return Verdict(cost=1 if response.outcome.is_failure else 0)
+            return Assessment(cost=1 if response.outcome.is_failure else 0)
 
         self._update(address, tried_at=started_at)
         if response.step is SmtpStep.SENDER:
             self._pause(response.mailbox_fault or MailboxFault.AWAY, response.step, now)
-            return Verdict(cost=0, retry_after=timedelta(0))
+            return Assessment(cost=0, retry_after=timedelta(0))
 
         if self.alarm is not None and self.alarm.step is SmtpStep.SENDER:
             self.alarm = None  # this attempt got further
         if response.outcome is AttemptOutcome.TIMED_OUT:
-            return self._judge_silence(address, now)
-        return self._judge_refusal(address, response, started_at=started_at, now=now)
+            return self._assess_silence(address, now)
+        return self._assess_refusal(address, response, started_at=started_at, now=now)
 
     def record_sign_in(self, fault: MailboxFault | None, now: datetime) -> None:
         """Record the result of sending a sign-in code. ``fault`` is None if the server accepted it.
@@ -228,7 +228,7 @@ class MailboxHealth:
         ]
         since = min(refusal_times, default=now)
 
-        if now - since >= SILENCE_FOR_ALARM and not self.is_suspected:
+        if now - since >= SILENCE_FOR_ALARM and not self.is_failing:
             self.alarm = MailboxAlarm(
                 fault=MailboxFault.SENDER, step=SmtpStep.RECIPIENT, since=since, latest_at=now
             )
@@ -259,17 +259,17 @@ class MailboxHealth:
             delay = min(FIRST_PROBE_AFTER * 2 ** min(probes, 20), MAX_PROBE_DELAY)
             self.alarm = replace(self.alarm, probes=probes, next_probe_at=now + delay)
 
-    def acquit(self, addresses: Collection[str]) -> None:
+    def clear_addresses(self, addresses: Collection[str]) -> None:
         """Clear the addresses whose refusals were not their own fault."""
         for address in addresses:
             self._update(address, standing=Standing.CLEAR, refused_at=None)
-        self.acquitted.update(addresses)
+        self.cleared.update(addresses)
 
     def record_of(self, address: str) -> AddressRecord:
         return self.records.get(address) or AddressRecord()
 
     @property
-    def is_suspected(self) -> bool:
+    def is_failing(self) -> bool:
         """Whether queued e-mails, and not only a sign-in code, have raised the alarm."""
         return self._is_paused or (self.alarm is not None and self.alarm.step is not None)
 
@@ -278,15 +278,15 @@ class MailboxHealth:
         """Whether the next probe avoids the addresses that failed before this outage."""
         return self.alarm is not None and self.alarm.probes % 2 == 0
 
-    def _judge_refusal(
+    def _assess_refusal(
         self, address: str, response: AttemptResponse, *, started_at: datetime, now: datetime
-    ) -> Verdict:
-        """Judge a failure at a step at which the server knew the recipient."""
+    ) -> Assessment:
+        """Assess a failure at a step at which the server knew the recipient."""
         record = self.record_of(address)
         is_untested = not (record.has_worked or record.is_unsettled)
         if response.outcome is AttemptOutcome.GONE or (response.names_recipient and is_untested):
             self._update(address, standing=Standing.FAILED, has_worked=False, refused_at=None)
-            return Verdict(cost=1)
+            return Assessment(cost=1)
 
         if record.standing is not Standing.FAILED:
             self._update(
@@ -300,18 +300,20 @@ class MailboxHealth:
         if record.standing is Standing.CLEAR and is_enough:
             self._pause(response.mailbox_fault or MailboxFault.SENDER, response.step, now)
 
-        if not self.is_suspected:
-            return Verdict(cost=1)
-        return Verdict(cost=0, retry_after=timedelta(0) if self._is_paused else RETRY_WITHOUT_PAUSE)
+        if not self.is_failing:
+            return Assessment(cost=1)
+        return Assessment(
+            cost=0, retry_after=timedelta(0) if self._is_paused else RETRY_WITHOUT_PAUSE
+        )
 
-    def _judge_silence(self, address: str, now: datetime) -> Verdict:
-        """Judge a text that got no answer. The attempt always counts, so that the copies are limited."""
+    def _assess_silence(self, address: str, now: datetime) -> Assessment:
+        """Assess a text that got no answer. The attempt always counts, so that the copies are limited."""
         if self.record_of(address).standing is Standing.CLEAR:
             self._pause(MailboxFault.AWAY, SmtpStep.CONTENT, now)
 
-        # A failed address is never acquitted, which would give its e-mail new attempts.
+        # A failed address is never cleared, which would give its e-mail new attempts.
         self._update(address, standing=Standing.FAILED, refused_at=None)
-        return Verdict(cost=UNANSWERED_COST)
+        return Assessment(cost=UNANSWERED_COST)
 
     def _settle_refusals(
         self, accepting: AddressRecord, *, started_at: datetime, now: datetime
@@ -324,13 +326,13 @@ class MailboxHealth:
         refused = {key for key, record in unsettled.items() if record.refused_at}
         later = {key for key in refused if started_at < (unsettled[key].refused_at or now) <= now}
 
-        had_alarm = self.is_suspected
+        had_alarm = self.is_failing
         was_outage = accepting.standing is Standing.DOUBTFUL or (
             had_alarm and accepting.is_first_refusal
         )
 
         if was_outage:
-            self.acquit(unsettled.keys() - later)
+            self.clear_addresses(unsettled.keys() - later)
         else:
             standing = Standing.DOUBTFUL if had_alarm else Standing.FAILED
             for address in refused - later:

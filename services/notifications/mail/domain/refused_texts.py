@@ -1,10 +1,10 @@
 """The rule that decides whether the mail server refuses one text, usually as spam, while it accepts other e-mail.
 
-``blame.py`` knows two culprits, the address and the mailbox. This rule comes before it and adds the third. A text is
+``blame.py`` knows two causes, the address and the mailbox. This rule comes before it and adds the third. A text is
 identified by the id of its notice.
 
-    refused ── five addresses ──▶ suspect ── another text is accepted ──▶ on trial ── refused again ──▶ set aside
-                                                                                      three days ──▶ given up
+    refused ── five addresses ──▶ refused often ── another text is accepted ──▶ retesting
+    retesting ── refused again ──▶ set aside ── three days ──▶ given up
 
 An accepted copy clears a text in any state.
 """
@@ -17,10 +17,10 @@ from enum import StrEnum
 from services.notifications.mail.domain.blame import (
     NEVER,
     UNANSWERED_COST,
+    Assessment,
     MailboxAlarm,
     MailboxHealth,
     Standing,
-    Verdict,
 )
 from services.notifications.notices.domain.attempt import AttemptOutcome, AttemptResponse
 from shared.kernel.mailbox import SmtpStep
@@ -28,7 +28,7 @@ from shared.kernel.mailbox import SmtpStep
 NO_NOTICE = ""
 """The text of all e-mails that have no notice. They differ from each other, so they are never set aside."""
 
-REFUSALS_FOR_SUSPICION = 5
+REFUSALS_FOR_RETEST = 5
 GIVE_UP_AFTER = timedelta(days=3)
 
 NOT_SENT = "Not sent. The mail server has refused the text of this notice for three days:"
@@ -36,24 +36,24 @@ NOT_SENT = "Not sent. The mail server has refused the text of this notice for th
 
 
 class TextState(StrEnum):
-    """How far the case against a text has got.
+    """The state of a text that the server has refused.
 
     - ``refused``: fewer than five addresses in a row have refused it.
-    - ``suspect``: five have, but the mailbox may be the reason.
-    - ``on_trial``: other e-mail has been accepted since. One retry decides, and its other e-mails wait for that.
+    - ``refused_often``: five have, but the mailbox may be the reason.
+    - ``retesting``: other e-mail has been accepted since. One retry decides, and its other e-mails wait for that.
     - ``set_aside``: the retry was refused. Its e-mails wait, and one is retried now and then.
     - ``given_up``: its remaining e-mails are not sent.
     """
 
     REFUSED = "refused"
-    SUSPECT = "suspect"
-    ON_TRIAL = "on_trial"
+    REFUSED_OFTEN = "refused_often"
+    RETESTING = "retesting"
     SET_ASIDE = "set_aside"
     GIVEN_UP = "given_up"
 
 
 RETRY_INTERVALS = {
-    TextState.ON_TRIAL: timedelta(minutes=5),  # only if the first retry decides nothing
+    TextState.RETESTING: timedelta(minutes=5),  # only if the first retry decides nothing
     TextState.SET_ASIDE: timedelta(hours=1),  # a provider may block a sender who insists
 }
 
@@ -67,7 +67,7 @@ class TextRecord:
     - ``since``: when the text reached its state. A text that is given up keeps the time at which it was set aside.
     - ``refused_by``: the addresses that have refused it, until it is set aside.
     - ``refused_at``, ``refusal``: the time and the words of the latest refusal.
-    - ``next_retry_at``: when its next single e-mail is tried, while it is on trial or set aside.
+    - ``next_retry_at``: when its next single e-mail is tried, while it is being retested or is set aside.
     """
 
     state: TextState
@@ -81,7 +81,7 @@ class TextRecord:
     @property
     def is_held(self) -> bool:
         """Whether its e-mails are kept out of the ordinary sending and of probes."""
-        return self.state is TextState.ON_TRIAL or self.state in BLAMED_STATES
+        return self.state is TextState.RETESTING or self.state in BLAMED_STATES
 
     def is_retry_due(self, now: datetime) -> bool:
         return self.next_retry_at is not None and self.next_retry_at <= now
@@ -117,46 +117,46 @@ class TextHealth:
     records: dict[str, TextRecord] = field(default_factory=dict)
     released: set[str] = field(default_factory=set)
 
-    def judge(
+    def assess(
         self, email: Candidate, response: AttemptResponse, *, started_at: datetime, now: datetime
-    ) -> Verdict:
+    ) -> Assessment:
         """Record the result of an attempt, and decide whether a failure is the text's fault or somebody else's."""
         record = self.records.get(email.text)
         is_retry = record is not None and record.is_held and started_at >= record.since
-        is_evidence = (
+        counts_against_text = (
             _may_concern_text(response)
             and self.mailbox.record_of(email.address).standing is not Standing.FAILED
         )
 
         if record and record.state in BLAMED_STATES and _says_nothing_else(response):
-            return self._judge_blamed_text(email.text, response, now)
-        if is_retry and is_evidence and not self.mailbox.is_suspected:
+            return self._assess_blamed_text(email.text, response, now)
+        if is_retry and counts_against_text and not self.mailbox.is_failing:
             return self._set_aside(email.text, response, now)
 
-        verdict = self.mailbox.judge(email.address, response, started_at=started_at, now=now)
+        assessment = self.mailbox.assess(email.address, response, started_at=started_at, now=now)
 
         if response.outcome is AttemptOutcome.DELIVERED:
             self._clear(email.text, started_at)
             self.record_acceptance(started_at=started_at, now=now)
-        elif record and record.state is TextState.ON_TRIAL and is_retry:
-            self._end_trial(email.text, now)
+        elif record and record.state is TextState.RETESTING and is_retry:
+            self._cancel_retest(email.text, now)
             self.released.add(email.text)
 
-        if is_evidence:
+        if counts_against_text:
             self._count_refusal(email, response, started_at=started_at, now=now)
-        return verdict
+        return assessment
 
     def record_acceptance(self, *, started_at: datetime, now: datetime) -> None:
-        """Put the suspect texts on trial, because the server has accepted another text or a sign-in code."""
+        """Retest the texts that were refused often, because the server has accepted another text or a sign-in code."""
         for text, record in list(self.records.items()):
-            if record.state is not TextState.SUSPECT or started_at < record.since:
+            if record.state is not TextState.REFUSED_OFTEN or started_at < record.since:
                 continue
 
             if text == NO_NOTICE:
                 del self.records[text]
             else:
                 self.records[text] = replace(
-                    record, state=TextState.ON_TRIAL, since=now, next_retry_at=now
+                    record, state=TextState.RETESTING, since=now, next_retry_at=now
                 )
 
     def choose_probe(self, waiting: Sequence[Candidate]) -> Candidate:
@@ -183,8 +183,8 @@ class TextHealth:
     ) -> Candidate | None:
         """Return the e-mail with which to retry a held text. The addresses that have worked take turns.
 
-        If there is none, an untried address will do. If there is none either, a trial is called off, because a refusal
-        would prove nothing.
+        If there is none, an untried address will do. If there is none either, a retest is cancelled, because a
+        refusal would show nothing.
         """
         record = self.records[text]
         if not unsent:
@@ -197,13 +197,13 @@ class TextHealth:
             for email, history in histories
             if history.has_worked and history.standing is not Standing.FAILED
         ]
-        credible = working or [email for email, history in histories if not history.has_failed]
+        usable = working or [email for email, history in histories if not history.has_failed]
 
-        if not credible and record.state is TextState.ON_TRIAL:
-            self._end_trial(text, now)
+        if not usable and record.state is TextState.RETESTING:
+            self._cancel_retest(text, now)
             return None
 
-        choices = credible or unsent
+        choices = usable or unsent
         return choices[record.retries % len(choices)]
 
     def start_retry(self, text: str, now: datetime) -> None:
@@ -222,14 +222,14 @@ class TextHealth:
         refused_by = sorted({*record.refused_by, email.address})
         record = replace(record, refused_by=refused_by, refused_at=now, refusal=_words(response))
 
-        if record.state is TextState.REFUSED and len(refused_by) >= REFUSALS_FOR_SUSPICION:
-            record = replace(record, state=TextState.SUSPECT, since=now)
+        if record.state is TextState.REFUSED and len(refused_by) >= REFUSALS_FOR_RETEST:
+            record = replace(record, state=TextState.REFUSED_OFTEN, since=now)
         self.records[email.text] = record
 
-    def _set_aside(self, text: str, response: AttemptResponse, now: datetime) -> Verdict:
-        """Set a text aside, and acquit the addresses that have refused it."""
+    def _set_aside(self, text: str, response: AttemptResponse, now: datetime) -> Assessment:
+        """Set a text aside, and clear the addresses that have refused it."""
         record = self.records[text]
-        self.mailbox.acquit(record.refused_by)
+        self.mailbox.clear_addresses(record.refused_by)
 
         self.records[text] = replace(
             record,
@@ -238,10 +238,12 @@ class TextHealth:
             refused_by=(),
             next_retry_at=now + RETRY_INTERVALS[TextState.SET_ASIDE],
         )
-        return self._judge_blamed_text(text, response, now)
+        return self._assess_blamed_text(text, response, now)
 
-    def _judge_blamed_text(self, text: str, response: AttemptResponse, now: datetime) -> Verdict:
-        """Judge a failure of a text that is set aside, and give the text up if its time is over."""
+    def _assess_blamed_text(
+        self, text: str, response: AttemptResponse, now: datetime
+    ) -> Assessment:
+        """Assess a failure of a text that is set aside, and give the text up if its time is over."""
         record = self.records[text]
         if _may_concern_text(response):
             record = replace(record, refused_at=now, refusal=_words(response))
@@ -252,13 +254,15 @@ class TextHealth:
         self.records[text] = record
 
         if response.outcome is AttemptOutcome.TIMED_OUT:  # each such attempt may deliver a copy
-            return Verdict(cost=UNANSWERED_COST, blames_text=True)
-        return Verdict(cost=0, retry_after=RETRY_INTERVALS[TextState.SET_ASIDE], blames_text=True)
+            return Assessment(cost=UNANSWERED_COST, blames_text=True)
+        return Assessment(
+            cost=0, retry_after=RETRY_INTERVALS[TextState.SET_ASIDE], blames_text=True
+        )
 
-    def _end_trial(self, text: str, now: datetime) -> None:
-        """End a trial without a result. The next accepted e-mail begins another."""
+    def _cancel_retest(self, text: str, now: datetime) -> None:
+        """End a retest without a result. The next accepted e-mail begins another."""
         self.records[text] = replace(
-            self.records[text], state=TextState.SUSPECT, since=now, next_retry_at=None
+            self.records[text], state=TextState.REFUSED_OFTEN, since=now, next_retry_at=None
         )
 
     def _clear(self, text: str, started_at: datetime) -> None:

@@ -50,7 +50,7 @@ async def changing_texts(
     for text, record in health.records.items():
         if record != records.get(text):
             await tx.save(refused_texts, to_row(refused_texts, record, notice_id=text))
-            if record.state is TextState.ON_TRIAL:
+            if record.state is TextState.RETESTING:
                 tx.wakes.add(Topic.DELIVERIES)
 
 

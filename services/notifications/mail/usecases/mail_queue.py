@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 from enum import Enum, auto
 from typing import Generic, Protocol, TypeVar
 
-from services.notifications.mail.domain.blame import Verdict
+from services.notifications.mail.domain.blame import Assessment
 from services.notifications.mail.store.emails import WaitingEmail
 from services.notifications.notices.domain.attempt import AttemptResponse
 from shared.db.transaction import Transaction
@@ -94,7 +94,7 @@ class MailQueue(Protocol[Item]):
     async def record(
         self,
         tx: Transaction,
-        attempts: Sequence[tuple[MailAttempt[Item], Verdict]],
+        attempts: Sequence[tuple[MailAttempt[Item], Assessment]],
         unsent: Sequence[Item],
     ) -> None:
         """Record the attempts, and return the ``unsent`` e-mails to their places in the queue."""

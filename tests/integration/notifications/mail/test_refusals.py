@@ -217,7 +217,7 @@ async def test_the_history_of_an_address_is_deleted_with_the_address(mailroom):
 @pytest.mark.slow
 @pytest.mark.own_database
 async def test_the_upgrade_learns_from_the_logs_which_addresses_work(mailroom):
-    """Otherwise the next refusals of dead addresses would count as evidence against our own mailbox."""
+    """Otherwise the next refusals of dead addresses would count against our own mailbox."""
     working, dead = await mailroom.add_members(2)
     mailroom.box.refusals[dead] = "550 Rejected"
     await mailroom.send_circular()

@@ -31,7 +31,7 @@ async def addresses(mailroom):
 
 
 @pytest_asyncio.fixture(loop_scope="session")
-async def suspect(mailroom, addresses):
+async def refused_often(mailroom, addresses):
     """The circular that the server has begun to refuse."""
     mailroom.box.spam_words.add(LOTTERY["zh"])
     circular = await mailroom.queue_circular(title=LOTTERY)
@@ -40,9 +40,9 @@ async def suspect(mailroom, addresses):
 
 
 @pytest_asyncio.fixture(loop_scope="session")
-async def set_aside(mailroom, suspect):
+async def set_aside(mailroom, refused_often):
     await accept_a_sign_in_code(mailroom)
-    return suspect
+    return refused_often
 
 
 async def accept_a_sign_in_code(mailroom):
@@ -63,7 +63,9 @@ async def set_aside_notice(mailroom, event, word):
 
 
 @in_both_queues
-async def test_the_notice_of_a_case_arrives_behind_a_refused_circular(mailroom, addresses, suspect):
+async def test_the_notice_of_a_case_arrives_behind_a_refused_circular(
+    mailroom, addresses, refused_often
+):
     await mailroom.queue_notice(example_event(MatterUpdated, mailroom.units[addresses[0]]))
 
     await mailroom.wait(PROBE)
@@ -74,7 +76,7 @@ async def test_the_notice_of_a_case_arrives_behind_a_refused_circular(mailroom, 
 
 
 @in_both_queues
-async def test_a_circular_passes_two_refused_ones(mailroom, addresses, suspect):
+async def test_a_circular_passes_two_refused_ones(mailroom, addresses, refused_often):
     await mailroom.queue_circular(title=LOTTERY)
     await mailroom.queue_circular()
 
@@ -175,7 +177,7 @@ async def test_the_delivery_log_says_why_an_email_was_given_up(mailroom, address
 
 
 @in_both_queues
-async def test_nothing_is_given_up_while_every_text_is_refused(mailroom, addresses, suspect):
+async def test_nothing_is_given_up_while_every_text_is_refused(mailroom, addresses, refused_often):
     mailroom.box.refusals["DATA"] = SPAM
     await mailroom.queue_circular()
 
@@ -227,7 +229,7 @@ async def test_a_confidential_notice_is_not_named(mailroom, addresses):
     assert [notice[name] for name in ("notice_id", "kind", "title", "link")] == [None] * 4
 
 
-async def test_the_record_of_a_text_loses_an_erased_address(mailroom, suspect):
+async def test_the_record_of_a_text_loses_an_erased_address(mailroom, refused_often):
     await mailroom.office.execute("DELETE FROM webhook_endpoints")
 
     await mailroom.office.run_timer("forget_erased_addresses")

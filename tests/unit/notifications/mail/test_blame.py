@@ -27,11 +27,11 @@ class History:
         self.now = datetime(2026, 10, 13, tzinfo=UTC)
 
     def send(self, response, *addresses):
-        """Judge the same response for each address, and return the last verdict."""
+        """Assess the same response for each address, and return the last assessment."""
         for address in addresses:
             self.now += timedelta(seconds=1)
-            verdict = self.health.judge(address, response, started_at=self.now, now=self.now)
-        return verdict
+            assessment = self.health.assess(address, response, started_at=self.now, now=self.now)
+        return assessment
 
     def wait(self, time):
         self.now += time
@@ -77,11 +77,11 @@ def test_addresses_that_fail_again_raise_no_alarm_whatever_the_words(history, re
         history.send(refusal, address)
         history.send(ACCEPTED, "working")
 
-    verdict = history.send(refusal, *FIVE)
+    assessment = history.send(refusal, *FIVE)
     history.wait(2 * HOUR)
 
     assert history.alarm is None
-    assert verdict.cost == 1
+    assert assessment.cost == 1
 
 
 def test_dead_addresses_in_a_row_raise_the_alarm_only_once(history):
@@ -94,13 +94,13 @@ def test_dead_addresses_in_a_row_raise_the_alarm_only_once(history):
 
 
 @pytest.mark.parametrize("refusal", [MISSING, FULL])
-def test_new_addresses_that_the_server_blames_are_no_evidence(history, refusal):
+def test_new_addresses_that_the_server_blames_do_not_count(history, refusal):
     history.send(refusal, *FIVE)
 
     assert history.alarm is None
 
 
-def test_five_addresses_that_worked_are_evidence_even_if_the_server_blames_them(history):
+def test_five_addresses_that_worked_count_even_if_the_server_blames_them(history):
     history.send(ACCEPTED, *FIVE)
 
     history.send(MISSING, *FIVE)
@@ -109,19 +109,19 @@ def test_five_addresses_that_worked_are_evidence_even_if_the_server_blames_them(
 
 
 def test_a_known_sending_limit_pauses_at_once(history):
-    verdict = history.send(LIMIT, "a")
+    assessment = history.send(LIMIT, "a")
 
     assert history.alarm.fault is MailboxFault.LIMIT
-    assert verdict.blames_mailbox
+    assert assessment.blames_mailbox
 
 
 def test_a_refused_sender_is_the_mailboxs_fault_even_for_a_dead_address(history):
     history.send(MISSING, "dead")
 
-    verdict = history.send(SENDER_REFUSED, "dead")
+    assessment = history.send(SENDER_REFUSED, "dead")
 
     assert history.alarm.fault is MailboxFault.SENDER
-    assert verdict.cost == 0
+    assert assessment.cost == 0
 
 
 def test_an_answer_about_a_recipient_ends_an_alarm_about_the_sender(history):
@@ -135,10 +135,10 @@ def test_an_answer_about_a_recipient_ends_an_alarm_about_the_sender(history):
 def test_refusals_during_an_alarm_use_no_attempts(history):
     history.send(UNEXPLAINED, *FIVE)
 
-    verdict = history.send(UNEXPLAINED, "f")
+    assessment = history.send(UNEXPLAINED, "f")
 
-    assert verdict.cost == 0
-    assert verdict.retry_delay(UNEXPLAINED, 9, now=history.now, random_factor=0) == timedelta(0)
+    assert assessment.cost == 0
+    assert assessment.retry_delay(UNEXPLAINED, 9, now=history.now, random_factor=0) == timedelta(0)
 
 
 def test_a_login_does_not_end_an_alarm_about_a_later_step(history):
@@ -147,16 +147,16 @@ def test_a_login_does_not_end_an_alarm_about_a_later_step(history):
     assert not history.alarm.ends_with_login(history.now + 48 * HOUR)
 
 
-def test_an_accepted_retry_acquits_the_addresses_of_the_outage_but_not_the_dead(history):
+def test_an_accepted_retry_clears_the_addresses_of_the_outage_but_not_the_dead(history):
     history.send(UNEXPLAINED, "dead")
     history.send(ACCEPTED, "working")
     history.send(UNEXPLAINED, *FIVE, "dead")
     history.send(ACCEPTED, "working")
-    assert history.health.acquitted == set()
+    assert history.health.cleared == set()
 
     history.send(ACCEPTED, "a")
 
-    assert history.health.acquitted == set(FIVE)
+    assert history.health.cleared == set(FIVE)
 
 
 def test_a_limit_that_returns_raises_the_alarm_again(history):
@@ -172,7 +172,7 @@ def test_an_email_that_began_before_the_refusals_does_not_clear_their_alarm(hist
     began = history.now
     history.send(UNEXPLAINED, *FIVE)
 
-    history.health.judge("slow", ACCEPTED, started_at=began, now=history.now)
+    history.health.assess("slow", ACCEPTED, started_at=began, now=history.now)
 
     assert history.alarm is not None
 
@@ -210,10 +210,10 @@ def test_an_hour_raises_no_alarm_if_the_address_is_the_likely_reason(
 def test_a_refused_sign_in_code_neither_pauses_nor_excuses_other_emails(history):
     history.health.record_sign_in(MailboxFault.LIMIT, history.now)
 
-    verdict = history.send(UNEXPLAINED, "a")
+    assessment = history.send(UNEXPLAINED, "a")
 
     assert history.alarm.next_probe_at is None
-    assert verdict.cost == 1
+    assert assessment.cost == 1
 
 
 def test_probes_go_to_addresses_that_worked_then_to_new_ones_then_to_the_one_tried_first(history):
@@ -257,9 +257,9 @@ def test_a_text_without_an_answer_is_sent_five_times_at_most(history):
     used = 0
     delays = []
     for _ in range(5):
-        verdict = history.send(UNANSWERED, "a")
-        delays.append(verdict.retry_delay(UNANSWERED, used, now=history.now, random_factor=0))
-        used += verdict.cost
+        assessment = history.send(UNANSWERED, "a")
+        delays.append(assessment.retry_delay(UNANSWERED, used, now=history.now, random_factor=0))
+        used += assessment.cost
 
     assert all(delays[:4])
     assert delays[4] is None

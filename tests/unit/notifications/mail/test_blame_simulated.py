@@ -145,7 +145,7 @@ class Attempt:
 
 @dataclass
 class Simulation:
-    """A queue that follows the rules' verdicts, and the server of a scenario."""
+    """A queue that follows the rules' assessments, and the server of a scenario."""
 
     scenario: Scenario
     now: datetime = START
@@ -221,9 +221,11 @@ class Simulation:
 
     def send(self, email, waiting):
         response = self.answer(email, waiting)
-        verdict = self.health.judge(email.candidate, response, started_at=self.now, now=self.now)
+        assessment = self.health.assess(
+            email.candidate, response, started_at=self.now, now=self.now
+        )
         self.note_alarm()
-        self.reschedule(email, response, verdict)
+        self.reschedule(email, response, assessment)
         self.now += SECOND
 
     def is_refused(self, circular):
@@ -261,25 +263,25 @@ class Simulation:
         )
         return response
 
-    def reschedule(self, email, response, verdict):
+    def reschedule(self, email, response, assessment):
         jitter = self.random.uniform(-1, 1)
         delay = None
         if response is not ACCEPTED:
-            delay = verdict.retry_delay(response, email.used, now=self.now, random_factor=jitter)
+            delay = assessment.retry_delay(response, email.used, now=self.now, random_factor=jitter)
 
-        email.used += verdict.cost
+        email.used += assessment.cost
         if delay is None:
             self.queue.remove(email)
         elif delay:
             email.due_at = self.now + delay
 
         for other in self.queue:
-            if other.address in self.health.mailbox.acquitted and other.used:
+            if other.address in self.health.mailbox.cleared and other.used:
                 other.used = 0
                 other.due_at = min(other.due_at, self.now)
             if other.text in self.health.released:
                 other.due_at = min(other.due_at, self.now)
-        self.health.mailbox.acquitted.clear()
+        self.health.mailbox.cleared.clear()
         self.health.released.clear()
 
     def note_alarm(self):

@@ -34,12 +34,12 @@ class History:
         self.now = datetime(2026, 10, 13, tzinfo=UTC)
 
     def send(self, text, response, *addresses):
-        """Judge the same response for each address, and return the last verdict."""
+        """Assess the same response for each address, and return the last assessment."""
         for address in addresses:
             self.now += timedelta(seconds=1)
             email = Candidate(address, text)
-            verdict = self.health.judge(email, response, started_at=self.now, now=self.now)
-        return verdict
+            assessment = self.health.assess(email, response, started_at=self.now, now=self.now)
+        return assessment
 
     def state(self, text="circular"):
         record = self.health.records.get(text)
@@ -67,32 +67,32 @@ def history():
 
 
 @pytest.fixture
-def suspect(history):
+def refused_often(history):
     history.send("circular", SPAM, *FIVE)
     return history
 
 
 @pytest.fixture
-def on_trial(suspect):
-    suspect.send("other", ACCEPTED, "working")
-    return suspect
+def retesting(refused_often):
+    refused_often.send("other", ACCEPTED, "working")
+    return refused_often
 
 
 @pytest.fixture
-def set_aside(on_trial):
-    on_trial.send("circular", SPAM, "working")
-    on_trial.health.mailbox.acquitted.clear()
-    return on_trial
+def set_aside(retesting):
+    retesting.send("circular", SPAM, "working")
+    retesting.health.mailbox.cleared.clear()
+    return retesting
 
 
-def test_the_fifth_address_in_a_row_makes_a_text_suspect(history):
+def test_the_fifth_address_in_a_row_marks_a_text_as_refused_often(history):
     history.send("circular", ACCEPTED, "first copy")
     history.send("circular", SPAM, *FIVE[:4], FIVE[0])
     assert history.state() is TextState.REFUSED
 
     history.send("circular", SPAM, FIVE[4])
 
-    assert history.state() is TextState.SUSPECT
+    assert history.state() is TextState.REFUSED_OFTEN
 
 
 def test_an_accepted_copy_interrupts_the_row(history):
@@ -108,9 +108,11 @@ def test_a_copy_that_was_already_under_way_does_not_clear_a_text(history):
     began = history.now
     history.send("circular", SPAM, *FIVE)
 
-    history.health.judge(Candidate("slow", "circular"), ACCEPTED, started_at=began, now=history.now)
+    history.health.assess(
+        Candidate("slow", "circular"), ACCEPTED, started_at=began, now=history.now
+    )
 
-    assert history.state() is TextState.SUSPECT
+    assert history.state() is TextState.REFUSED_OFTEN
 
 
 @pytest.mark.parametrize("refusal", [UNEXPLAINED, LIMIT, MISSING, UNANSWERED])
@@ -137,10 +139,10 @@ def test_the_next_probe_has_another_text_even_for_an_address_that_has_just_refus
     assert probe == ("e", "case")
 
 
-def test_the_texts_take_turns_while_all_are_refused(suspect):
+def test_the_texts_take_turns_while_all_are_refused(refused_often):
     waiting = [(address, text) for address in "fghi" for text in ("circular", "case")]
 
-    texts = [suspect.probe(SPAM, waiting)[1] for _ in range(4)]
+    texts = [refused_often.probe(SPAM, waiting)[1] for _ in range(4)]
 
     assert texts == ["case", "circular", "case", "circular"]
 
@@ -155,25 +157,25 @@ def test_an_old_text_for_dead_addresses_gets_only_every_other_probe(history):
     assert probes == ["f", "x", "g", "y"]
 
 
-def test_another_accepted_text_makes_the_retry_due_at_once(on_trial):
-    assert on_trial.health.records["circular"].is_retry_due(on_trial.now)
+def test_another_accepted_text_makes_the_retry_due_at_once(retesting):
+    assert retesting.health.records["circular"].is_retry_due(retesting.now)
 
 
 def test_a_text_that_was_accepted_before_the_refusals_proves_nothing(history):
     began = history.now
     history.send("circular", SPAM, *FIVE)
 
-    history.health.judge(Candidate("slow", "other"), ACCEPTED, started_at=began, now=history.now)
+    history.health.assess(Candidate("slow", "other"), ACCEPTED, started_at=began, now=history.now)
 
-    assert history.state() is TextState.SUSPECT
-
-
-def test_the_retry_goes_to_an_address_that_has_worked(on_trial):
-    assert on_trial.retry_among("a", "untried", "working") == "working"
+    assert history.state() is TextState.REFUSED_OFTEN
 
 
-def test_the_retry_goes_to_an_untried_address_if_none_has_worked(on_trial):
-    assert on_trial.retry_among("a", "untried") == "untried"
+def test_the_retry_goes_to_an_address_that_has_worked(retesting):
+    assert retesting.retry_among("a", "untried", "working") == "working"
+
+
+def test_the_retry_goes_to_an_untried_address_if_none_has_worked(retesting):
+    assert retesting.retry_among("a", "untried") == "untried"
 
 
 def test_the_retry_avoids_an_address_that_has_died(history):
@@ -186,9 +188,9 @@ def test_the_retry_avoids_an_address_that_has_died(history):
     assert history.retry_among("died", "working") == "working"
 
 
-def test_a_text_is_not_set_aside_for_five_addresses_that_never_worked(on_trial):
-    assert on_trial.retry_among(*FIVE) is None
-    assert on_trial.state() is TextState.SUSPECT
+def test_a_text_is_not_set_aside_for_five_addresses_that_never_worked(retesting):
+    assert retesting.retry_among(*FIVE) is None
+    assert retesting.state() is TextState.REFUSED_OFTEN
 
 
 def test_a_text_without_unsent_emails_is_forgotten(set_aside):
@@ -196,34 +198,34 @@ def test_a_text_without_unsent_emails_is_forgotten(set_aside):
     assert set_aside.state() is None
 
 
-def test_an_accepted_retry_shows_that_an_outage_has_ended(on_trial):
-    on_trial.send("circular", ACCEPTED, "working")
+def test_an_accepted_retry_shows_that_an_outage_has_ended(retesting):
+    retesting.send("circular", ACCEPTED, "working")
 
-    assert on_trial.state() is None
-    assert on_trial.health.released == {"circular"}
+    assert retesting.state() is None
+    assert retesting.health.released == {"circular"}
 
 
-def test_a_refused_retry_sets_the_text_aside_and_acquits_its_addresses(on_trial):
-    on_trial.send("circular", SPAM, "working")
+def test_a_refused_retry_sets_the_text_aside_and_clears_its_addresses(retesting):
+    retesting.send("circular", SPAM, "working")
 
-    assert on_trial.state() is TextState.SET_ASIDE
-    assert on_trial.health.mailbox.acquitted == set(FIVE)
+    assert retesting.state() is TextState.SET_ASIDE
+    assert retesting.health.mailbox.cleared == set(FIVE)
 
 
 @pytest.mark.parametrize("failure", [LIMIT, UNEXPLAINED, SENDER_REFUSED])
-def test_a_retry_that_fails_for_another_reason_decides_nothing(on_trial, failure):
-    on_trial.send("circular", failure, "working")
+def test_a_retry_that_fails_for_another_reason_decides_nothing(retesting, failure):
+    retesting.send("circular", failure, "working")
 
-    assert on_trial.state() is TextState.SUSPECT
-    assert on_trial.health.released == {"circular"}
+    assert retesting.state() is TextState.REFUSED_OFTEN
+    assert retesting.health.released == {"circular"}
 
 
-def test_a_retry_that_is_refused_during_a_new_alarm_decides_nothing(on_trial):
-    on_trial.send("other", LIMIT, "f")
+def test_a_retry_that_is_refused_during_a_new_alarm_decides_nothing(retesting):
+    retesting.send("other", LIMIT, "f")
 
-    on_trial.send("circular", SPAM, "working")
+    retesting.send("circular", SPAM, "working")
 
-    assert on_trial.state() is TextState.SUSPECT
+    assert retesting.state() is TextState.REFUSED_OFTEN
 
 
 def test_emails_without_a_notice_are_never_set_aside(history):
@@ -237,11 +239,11 @@ def test_emails_without_a_notice_are_never_set_aside(history):
 
 @pytest.mark.parametrize("refusal", [SPAM, UNEXPLAINED, LIMIT])
 def test_the_refusals_of_a_text_that_is_set_aside_blame_nobody_else(set_aside, refusal):
-    verdict = set_aside.send("circular", refusal, *FIVE)
+    assessment = set_aside.send("circular", refusal, *FIVE)
 
     assert set_aside.alarm is None
     assert set_aside.health.mailbox.record_of("a").refused_at is None
-    assert (verdict.cost, verdict.retry_after) == (0, HOUR)
+    assert (assessment.cost, assessment.retry_after) == (0, HOUR)
 
 
 def test_a_text_that_is_set_aside_still_reveals_a_refused_sender(set_aside):
@@ -289,12 +291,12 @@ def test_nothing_is_given_up_during_an_alarm(set_aside):
     assert set_aside.state() is TextState.SET_ASIDE
 
 
-def test_an_alarm_may_be_about_one_text_until_a_second_is_refused(suspect):
-    assert may_be_one_text(suspect.alarm, suspect.health.records)
+def test_an_alarm_may_be_about_one_text_until_a_second_is_refused(refused_often):
+    assert may_be_one_text(refused_often.alarm, refused_often.health.records)
 
-    suspect.send("other", SPAM, "f")
+    refused_often.send("other", SPAM, "f")
 
-    assert not may_be_one_text(suspect.alarm, suspect.health.records)
+    assert not may_be_one_text(refused_often.alarm, refused_often.health.records)
 
 
 def test_an_alarm_about_the_recipients_is_not_about_a_text(history):
