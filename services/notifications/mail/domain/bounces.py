@@ -4,9 +4,13 @@ Only a few responses prove that the recipient's address does not exist.
 """
 
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass
 from email import message_from_bytes, policy
 from email.message import Message
+from functools import partial
+from itertools import count
+from typing import Any
 
 from shared.kernel.mailbox import decode_smtp_reply
 
@@ -41,6 +45,12 @@ _UNSPECIFIC_STATUSES = frozenset({"5.0.0", "5.1.0", "5.5.0"})
 """The status codes that servers also use for a nonexistent address. 5.7.0, for example, is about their policy."""
 
 MAX_RESPONSE_LENGTH = 300
+
+# The parser's time grows with the square of a header's length, and with the product of lines and nested parts.
+MAX_HEADER_LENGTH = 1000
+MAX_REPORT_PARTS = 100
+MAX_REPORT_LINES = 5000
+"""How much of a report is read. The copy of the original e-mail, which may be longer, comes last."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,17 +112,37 @@ def redact_address(response: str, address: str) -> str:
     return re.sub(re.escape(address), "…", shortened, flags=re.IGNORECASE)
 
 
+class _ShortHeaders(policy.Compat32):
+    """A policy that returns headers as short, single lines, without parsing them. They may be encoded in GBK."""
+
+    def header_fetch_parse(self, name: str, value: str) -> str:
+        if len(value) > MAX_HEADER_LENGTH and name.lower() == "content-type":
+            raise ValueError("the content type is too long")
+        return " ".join(decode_smtp_reply(value[:MAX_HEADER_LENGTH]).split())
+
+
+def _new_part(numbers: Iterator[int], **options: Any) -> Message:
+    if next(numbers) > MAX_REPORT_PARTS:
+        raise ValueError("the report has too many parts")
+    return Message(**options)
+
+
 def parse_bounces(report: bytes) -> list[Bounce]:
     """Parse a delivery status notification (RFC 3464) and return a bounce for each failed recipient.
 
-    Recipients whose delivery is only delayed are omitted.
+    Recipients whose delivery is only delayed are omitted. A report that is malformed or exceeds a limit has none.
     """
-    message = message_from_bytes(report, policy=policy.default)
-    return [
-        bounce
-        for part in message.walk()
-        if str(part["Action"]).strip().lower() == "failed" and (bounce := _bounce_in(part))
-    ]
+    beginning = b"".join(report.splitlines(keepends=True)[:MAX_REPORT_LINES])
+
+    try:
+        message = message_from_bytes(beginning, partial(_new_part, count()), policy=_ShortHeaders())
+        return [
+            bounce
+            for part in message.walk()
+            if part.get("Action", "").lower() == "failed" and (bounce := _bounce_in(part))
+        ]
+    except (ValueError, TypeError):  # the latter for some malformed parameters of a header
+        return []
 
 
 def _bounce_in(part: Message) -> Bounce | None:
@@ -145,10 +175,9 @@ def _bounce_in(part: Message) -> Bounce | None:
 
 
 def _diagnostic_in(part: Message) -> str:
-    """Return the remote server's response from the ``Diagnostic-Code`` header, which may be encoded in GBK."""
-    raw_values = (value for name, value in part.raw_items() if name.lower() == "diagnostic-code")
-    decoded = decode_smtp_reply(next(raw_values, ""))
-    return str(policy.default.header_fetch_parse("Diagnostic-Code", decoded))
+    """Return the remote server's response from the ``Diagnostic-Code`` header, which may have encoded words."""
+    header = policy.default.header_fetch_parse("Diagnostic-Code", part.get("Diagnostic-Code", ""))
+    return decode_smtp_reply(str(header))
 
 
 def _address_in(part: Message, header: str) -> str | None:

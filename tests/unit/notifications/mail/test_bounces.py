@@ -188,3 +188,48 @@ def test_content_that_is_not_a_delivery_report_yields_no_bounces(report: bytes) 
 
 def test_a_delay_report_is_not_a_bounce() -> None:
     assert parse_bounces(bounce_report("4.4.1", "", action="delayed")) == []
+
+
+UNKNOWN_USER = bounce_report("5.1.1", "smtp; 550 5.1.1 User unknown")
+
+
+@pytest.mark.parametrize("filler", [b";", b"("])
+def test_a_report_with_an_overlong_content_type_is_ignored(filler):
+    assert parse_bounces(UNKNOWN_USER.replace(b"boundary=x", b"boundary=x;" + filler * 2000)) == []
+
+
+@pytest.mark.parametrize("header", [b"Content-Transfer-Encoding", b"X-Antispam"])
+def test_another_long_header_does_not_hide_a_bounce(header):
+    (returned,) = parse_bounces(header + b": " + b"(" * 20_000 + b"\n" + UNKNOWN_USER)
+
+    assert returned.no_such_address
+
+
+@pytest.mark.parametrize(
+    "before",
+    [
+        b"Content-Type: message/rfc822\n\n" * 2000,
+        b"Content-Type: multipart/mixed; boundary=y\n\n" + b"--y\n\n" * 200 + b"--y\n",
+        b"Received: x\n" * 10_000,
+        b"Content-Type: multipart/mixed; boundary*=y; boundary*0=y\n\n",
+    ],
+    ids=["nesting", "parts", "lines", "malformed boundary"],
+)
+def test_a_report_that_no_mail_server_would_write_is_ignored(before):
+    assert parse_bounces(before + UNKNOWN_USER) == []
+
+
+def test_a_long_copy_of_the_original_does_not_hide_a_bounce():
+    original = b"--x\nContent-Type: message/rfc822\n\n\n" + b"text\n" * 10_000 + b"--x--"
+
+    (returned,) = parse_bounces(UNKNOWN_USER.replace(b"--x--", original))
+
+    assert returned.no_such_address
+
+
+def test_a_null_byte_does_not_reach_the_database():
+    (returned,) = parse_bounces(
+        bounce_report("5.1.1\0", "=?utf-8?q?a=00b?=", recipient=FINAL + "\0")
+    )
+
+    assert (returned.address, returned.words) == ("A@unit.example", "5.1.1 ab")
