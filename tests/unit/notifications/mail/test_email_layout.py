@@ -164,7 +164,7 @@ def test_mailing_list_email_has_list_id_and_list_unsubscribe_headers() -> None:
 def test_subject_survives_header_encoding(title: str) -> None:
     """The header must also comply with RFC 2047, because some servers reject overlong or unseparated encoded words."""
     notice = replace(issue(draft()), document_number="SX-2027-31", title=Wording(title, None))
-    header = content_of(notice).partition(b"\r\nFrom")[0]
+    header = re.search(rb"(?m)^Subject:.*(\n .*)*", content_of(notice))[0].strip()
     assert max(map(len, header.split(b"\r\n"))) <= 78
     assert max(map(len, ENCODED_WORD.findall(header)), default=0) <= 75
     assert b"?==?" not in header
