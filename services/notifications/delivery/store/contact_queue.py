@@ -13,7 +13,10 @@ from shared.db.rows import from_rows
 from shared.db.transaction import Transaction
 
 _UNSENT = f"""
-    SELECT d.id, {CONTACT_ADDRESS} AS address, m.notice_id AS text, false AS is_urgent
+    SELECT d.id, {CONTACT_ADDRESS} AS address, m.notice_id AS text, false AS is_urgent,
+           d.attempts > 0 AND (
+               SELECT status_code BETWEEN 400 AND 499 FROM webhook_attempts
+               WHERE delivery_id = d.id AND number = d.attempts) IS TRUE AS is_deferred
     FROM webhook_queues AS q JOIN webhook_endpoints AS e ON e.id = q.endpoint_id,
          webhook_deliveries AS d JOIN webhook_messages AS m ON m.id = d.message_id
     WHERE q.is_mail AND {CAN_BE_SENT}

@@ -20,10 +20,10 @@ from services.notifications.endpoints.domain.endpoint import MAILTO
 from services.notifications.endpoints.domain.signing import webhook_id
 from services.notifications.endpoints.store import names_if_shared
 from services.notifications.mail.domain.blame import Assessment
+from services.notifications.mail.store.changed_circulars import WITHDRAWAL_RECHECK
 from services.notifications.mail.store.emails import WaitingEmail
 from services.notifications.mail.store.mailbox import seconds_until_probe
 from services.notifications.mail.usecases.changed_circulars import (
-    WITHDRAWAL_RECHECK,
     awaiting_withdrawal,
     needless_reminders,
 )

@@ -6,7 +6,7 @@ identified by the id of its notice.
     refused ── five addresses ──▶ refused often ── another text is accepted ──▶ retesting
     retesting ── refused again ──▶ set aside ── three days ──▶ given up
 
-An accepted copy clears a text in any state.
+Only a permanent refusal after ``DATA`` without another known reason counts. An accepted copy clears a text in any state.
 """
 
 from collections.abc import Mapping, Sequence
@@ -16,7 +16,6 @@ from enum import StrEnum
 
 from services.notifications.mail.domain.blame import (
     NEVER,
-    UNANSWERED_COST,
     Assessment,
     MailboxAlarm,
     MailboxHealth,
@@ -89,11 +88,15 @@ class TextRecord:
 
 @dataclass(frozen=True, slots=True)
 class Candidate:
-    """An e-mail that could test the mailbox or a text. ``address`` is an ``address_digest``."""
+    """An e-mail that could test the mailbox or a text. ``address`` is an ``address_digest``.
+
+    ``is_deferred`` is true if its last refusal was temporary.
+    """
 
     address: str
     text: str
     is_urgent: bool = False
+    is_deferred: bool = False
 
 
 def may_be_one_text(alarm: MailboxAlarm, records: Mapping[str, TextRecord]) -> bool:
@@ -103,7 +106,7 @@ def may_be_one_text(alarm: MailboxAlarm, records: Mapping[str, TextRecord]) -> b
         for record in records.values()
         if not record.is_held and record.refused_at >= alarm.since
     ]
-    return alarm.refuses_content and len(tried) <= 1
+    return alarm.refuses_content and len(tried) == 1
 
 
 @dataclass(slots=True)
@@ -128,17 +131,19 @@ class TextHealth:
             and self.mailbox.record_of(email.address).standing is not Standing.FAILED
         )
 
-        if record and record.state in BLAMED_STATES and _says_nothing_else(response):
+        if record and record.state in BLAMED_STATES and _may_concern_text(response):
             return self._assess_blamed_text(email.text, response, now)
         if is_retry and counts_against_text and not self.mailbox.is_failing:
             return self._set_aside(email.text, response, now)
 
         assessment = self.mailbox.assess(email.address, response, started_at=started_at, now=now)
+        # A retest follows an accepted e-mail, so a rate limit would cancel each one.
+        may_pass_later = _is_temporary(response) and not self.mailbox.is_failing
 
         if response.outcome is AttemptOutcome.DELIVERED:
             self._clear(email.text, started_at)
             self.record_acceptance(started_at=started_at, now=now)
-        elif record and record.state is TextState.RETESTING and is_retry:
+        elif record and record.state is TextState.RETESTING and is_retry and not may_pass_later:
             self._cancel_retest(email.text, now)
             self.released.add(email.text)
 
@@ -165,7 +170,15 @@ class TextHealth:
         If a text has been refused, that is the e-mail whose text and address have failed least recently. Another text
         thus comes first, and the refused one still gets its turn, in case the mailbox was the reason. Old texts often
         remain only for dead addresses, so every other probe avoids those.
+
+        A server that greylists accepts only a repeated e-mail. So new addresses get only every other probe, and those
+        between repeat the e-mail that was deferred longest ago. Once all have failed, they take turns anyway.
         """
+        deferred = [email for email in waiting if email.is_deferred]
+        have_all_failed = all(self.mailbox.record_of(email.address).has_failed for email in waiting)
+        if deferred and not (self.mailbox.prefers_working_address or have_all_failed):
+            return min(deferred, key=self._tried_at)
+
         if any(email.text in self.records for email in waiting):
             if self.mailbox.prefers_working_address:
                 waiting = [email for email in waiting if self._may_work(email.address)] or waiting
@@ -243,18 +256,14 @@ class TextHealth:
     def _assess_blamed_text(
         self, text: str, response: AttemptResponse, now: datetime
     ) -> Assessment:
-        """Assess a failure of a text that is set aside, and give the text up if its time is over."""
-        record = self.records[text]
-        if _may_concern_text(response):
-            record = replace(record, refused_at=now, refusal=_words(response))
+        """Assess a refusal of a text that is set aside, and give the text up if its time is over."""
+        record = replace(self.records[text], refused_at=now, refusal=_words(response))
 
         if now - record.since >= GIVE_UP_AFTER and self.mailbox.alarm is None:
             record = replace(record, state=TextState.GIVEN_UP, next_retry_at=None)
             self.released.add(text)
         self.records[text] = record
 
-        if response.outcome is AttemptOutcome.TIMED_OUT:  # each such attempt may deliver a copy
-            return Assessment(cost=UNANSWERED_COST, blames_text=True)
         return Assessment(
             cost=0, retry_after=RETRY_INTERVALS[TextState.SET_ASIDE], blames_text=True
         )
@@ -278,6 +287,9 @@ class TextHealth:
         history = self.mailbox.record_of(address)
         return not history.has_failed or (history.has_worked and history.standing is Standing.CLEAR)
 
+    def _tried_at(self, email: Candidate) -> datetime:
+        return self.mailbox.record_of(email.address).tried_at or NEVER
+
     def _latest_failures(self, email: Candidate) -> tuple[datetime, datetime]:
         """Return when the text or the address of an e-mail last failed, and when the text did."""
         record = self.records.get(email.text)
@@ -289,19 +301,17 @@ class TextHealth:
 
 
 def _may_concern_text(response: AttemptResponse) -> bool:
-    """Check whether the server has refused an e-mail after ``DATA`` without a known reason."""
+    """Check whether the server has permanently refused an e-mail after ``DATA``, without a known reason."""
     has_known_reason = response.mailbox_fault is not None or response.names_recipient
     return (
         response.outcome is AttemptOutcome.REFUSED
         and response.step is SmtpStep.CONTENT
-        and not has_known_reason
+        and not (has_known_reason or _is_temporary(response))
     )
 
 
-def _says_nothing_else(response: AttemptResponse) -> bool:
-    """Check whether an e-mail has failed without proof that the mailbox or the address is the reason."""
-    is_proven = response.step is SmtpStep.SENDER or response.outcome is AttemptOutcome.GONE
-    return response.step is not None and not is_proven
+def _is_temporary(response: AttemptResponse) -> bool:
+    return response.status is not None and 400 <= response.status < 500
 
 
 def _words(response: AttemptResponse) -> str:

@@ -1,6 +1,7 @@
 """Queries for what has happened to a circular since its e-mails and reminders were queued."""
 
 from collections.abc import Collection
+from datetime import timedelta
 
 from sqlalchemy import ARRAY, Text, any_, bindparam, select
 
@@ -9,6 +10,9 @@ from services.notifications.notices.store.responses import is_outstanding
 from services.notifications.notices.tables import notices
 from shared.db.transaction import Reader
 from shared.stores.roster.roster import roster_particulars
+
+WITHDRAWAL_RECHECK = timedelta(minutes=10)
+"""How long an e-mail or a post waits for the next check whether the withdrawal of its text has been decided."""
 
 
 async def circulars_awaiting_withdrawal(db: Reader) -> set[str]:

@@ -1,7 +1,6 @@
 """The checks that keep the queued e-mails about a circular true when they leave. Both queues apply them."""
 
 from collections.abc import Collection, Mapping
-from datetime import timedelta
 
 from services.notifications.mail.store.changed_circulars import (
     circulars_awaiting_withdrawal,
@@ -11,9 +10,6 @@ from services.notifications.mail.usecases.composing import NoticeEmail
 from services.notifications.notices.domain.notice import CIRCULAR_ISSUED
 from shared.contracts.notifications import AcknowledgementDue
 from shared.db.transaction import Reader
-
-WITHDRAWAL_RECHECK = timedelta(minutes=10)
-"""How long an e-mail waits before it is checked again whether the withdrawal of its text has been decided."""
 
 
 async def awaiting_withdrawal(db: Reader, notices: Mapping[str, NoticeEmail]) -> set[str]:

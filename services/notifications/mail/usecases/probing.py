@@ -88,7 +88,9 @@ def _as_candidates(
     for name, waiting in emails.items():
         # Dead addresses are often neighbors in a queue. The order of their hashes spreads them out.
         for email in sorted(waiting, key=lambda email: address_digest(email.address)):
-            candidate = Candidate(address_digest(email.address), email.text, email.is_urgent)
+            candidate = Candidate(
+                address_digest(email.address), email.text, email.is_urgent, email.is_deferred
+            )
             candidates.setdefault(candidate, (name, email))
     return candidates
 

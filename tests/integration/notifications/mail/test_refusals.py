@@ -104,6 +104,22 @@ async def test_an_hourly_allowance_raises_the_alarm_each_time_it_is_used_up(mail
     assert mailroom.copies(addresses) == {1}
 
 
+@in_both_queues
+async def test_a_probe_repeats_a_greylisted_email(mailroom):
+    addresses = await mailroom.add_members(20)
+    mailroom.box.refusals = dict.fromkeys(addresses, "450 Greylisted")
+    await mailroom.send_circular()
+    tried = await mailroom.office.scalar("SELECT array_agg(digest) FROM mail_recipients")
+    passed = [address for address in addresses if address_digest(address) in tried]
+    for address in passed:
+        del mailroom.box.refusals[address]
+
+    await mailroom.wait(MINUTE)
+    await mailroom.wait(MINUTE)
+
+    assert 1 in mailroom.copies(passed)
+
+
 async def test_a_small_association_gets_the_alarm_after_an_hour_and_sending_goes_on(mailroom):
     addresses = await mailroom.add_members(2)
     await mailroom.send_circular()

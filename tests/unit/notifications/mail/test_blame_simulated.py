@@ -46,6 +46,8 @@ LIMITS = [
     after_data(550, "5.4.5 Daily user sending limit exceeded"),
 ]
 SPAM = after_data(554, "DT:SPM, this text")
+RATE_LIMIT = after_data(451, "4.7.1 Ratelimit exceeded")
+GREYLISTED = at_rcpt(450, "4.2.0 Greylisted")
 
 
 @dataclass(frozen=True)
@@ -70,7 +72,10 @@ class Outage:
 
 @dataclass(frozen=True)
 class Scenario:
-    """How the server behaves. ``dead`` has the response for each dead address, and ``None`` for a working one."""
+    """How the server behaves. ``dead`` has the response for each dead address, and ``None`` for a working one.
+
+    It accepts one e-mail in each ``interval``, and none for an address until ``greylisting`` after the first attempt.
+    """
 
     dead: list[AttemptResponse | None]
     outages: tuple[Outage, ...] = ()
@@ -79,6 +84,8 @@ class Scenario:
     late_share: float = 0
     seed: int = 0
     refused_texts: tuple[RefusedText, ...] = ()
+    interval: timedelta = timedelta(0)
+    greylisting: timedelta = timedelta(0)
 
 
 def outages_during(circular_at, *lengths):
@@ -111,6 +118,8 @@ def scenarios(sizes, refused_texts):
         late_share=st.sampled_from([0, 0.05]),
         seed=st.integers(0, 100),
         refused_texts=refused_texts,
+        interval=st.sampled_from([timedelta(0), timedelta(0), MINUTE]),
+        greylisting=st.sampled_from([timedelta(0), timedelta(0), 5 * MINUTE]),
     )
 
 
@@ -120,6 +129,7 @@ class Email:
     circular: int
     due_at: datetime
     used: int = 0
+    is_deferred: bool = False
 
     @property
     def text(self):
@@ -127,7 +137,7 @@ class Email:
 
     @property
     def candidate(self):
-        return Candidate(self.address, self.text)
+        return Candidate(self.address, self.text, is_deferred=self.is_deferred)
 
 
 @dataclass
@@ -160,6 +170,9 @@ class Simulation:
         self.dead = {str(number): dead for number, dead in enumerate(self.scenario.dead)}
         self.working = {address for address, dead in self.dead.items() if dead is None}
         self.accepted_by_hour = Counter()
+        self.accepts_from = START
+        self.first_attempts = {}
+        self.ever_set_aside = set()
         self.queue = [
             Email(address, circular, at)
             for circular, at in enumerate(CIRCULARS)
@@ -225,8 +238,13 @@ class Simulation:
             email.candidate, response, started_at=self.now, now=self.now
         )
         self.note_alarm()
+        self.ever_set_aside |= self.set_aside()
         self.reschedule(email, response, assessment)
         self.now += SECOND
+
+    def set_aside(self):
+        records = self.health.records
+        return {text for text, record in records.items() if record.state in BLAMED_STATES}
 
     def is_refused(self, circular):
         copies = sum(self.copies[address, circular] for address in self.dead)
@@ -242,21 +260,29 @@ class Simulation:
         outage = next(outages, None)
         hour = (self.now - START) // HOUR
         is_limited = self.accepted_by_hour[hour] >= self.scenario.per_hour
+        first_attempt = self.first_attempts.setdefault(email.address, self.now)
+        is_greylisted = self.now < first_attempt + self.scenario.greylisting
+        is_too_fast = self.now < self.accepts_from
 
         if outage:
             response = outage.response
         elif is_limited:
             response = self.scenario.limit_response
+        elif is_greylisted:
+            response = GREYLISTED
+        elif is_too_fast:
+            response = RATE_LIMIT
         elif self.dead[email.address]:
             response = self.dead[email.address]
         elif self.is_refused(email.circular):
             response = SPAM
         else:
             self.accepted_by_hour[hour] += 1
+            self.accepts_from = self.now + self.scenario.interval
             self.copies[email.address, email.circular] += 1
             response = UNANSWERED if self.random.random() < self.scenario.late_share else ACCEPTED
 
-        is_well = not (outage or is_limited)
+        is_well = not (outage or is_limited or is_greylisted or is_too_fast)
         acceptable = [other for other in waiting if not self.is_refused(other.circular)]
         self.attempts.append(
             Attempt(self.now, email.address, email.circular, response, outage, is_well, acceptable)
@@ -270,6 +296,7 @@ class Simulation:
             delay = assessment.retry_delay(response, email.used, now=self.now, random_factor=jitter)
 
         email.used += assessment.cost
+        email.is_deferred = 400 <= (response.status or 0) < 500
         if delay is None:
             self.queue.remove(email)
         elif delay:
@@ -371,15 +398,18 @@ def check_only_a_text_that_is_refused_for_good_stays_set_aside(run):
     unsent = [email for email in (*run.queue, *run.given_up) if email.address in run.working]
 
     assert {email.text for email in unsent} <= lost
-    assert {
-        text for text, record in run.health.records.items() if record.state in BLAMED_STATES
-    } <= lost
+    assert run.set_aside() <= lost
+
+
+def check_no_text_is_set_aside_without_a_permanent_refusal(run):
+    refused = {str(a.circular) for a in run.attempts if (a.response.status or 0) >= 500}
+    assert run.ever_set_aside <= refused
 
 
 def check_no_working_address_is_marked_as_failed(run):
     """An address is marked for a text that got no answer, and for one that too few addresses have refused."""
     latest = {attempt.address: attempt for attempt in run.attempts}
-    blamed = {text for text, record in run.health.records.items() if record.state in BLAMED_STATES}
+    blamed = run.set_aside()
 
     for address in run.working:
         attempt = latest[address]
@@ -395,6 +425,7 @@ def check_promises(run):
     check_dead_addresses_cost_one_probe_at_most(run)
     check_each_refused_text_costs_two_probes_at_most(run)
     check_only_a_text_that_is_refused_for_good_stays_set_aside(run)
+    check_no_text_is_set_aside_without_a_permanent_refusal(run)
     check_no_working_address_is_marked_as_failed(run)
 
 
@@ -416,3 +447,23 @@ def test_the_rule_keeps_its_promises_whatever_the_server_does(scenario):
 @settings(max_examples=40)
 def test_the_rules_keep_their_promises_if_the_server_also_refuses_texts(scenario):
     check_promises(Simulation(scenario))
+
+
+@pytest.mark.slow
+def test_a_rate_limit_sets_no_text_aside():
+    run = Simulation(Scenario([None] * 40, interval=5 * MINUTE))
+
+    assert run.ever_set_aside == set()
+    check_promises(run)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("full_mailboxes", [0, 3])
+def test_five_minutes_of_greylisting_delay_80_addresses_by_less_than_two_hours(full_mailboxes):
+    dead = [at_rcpt(450, "Try again later")] * full_mailboxes
+
+    run = Simulation(Scenario([*dead, *[None] * 80], greylisting=5 * MINUTE))
+
+    arrivals = [a.at for a in run.attempts if a.circular == 0 and a.response is ACCEPTED]
+    assert len(arrivals) == 80
+    assert max(arrivals) - START < 2 * HOUR

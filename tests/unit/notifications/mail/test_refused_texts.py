@@ -23,6 +23,8 @@ SPAM = after_data(554, "DT:SPM")
 UNEXPLAINED = at_rcpt(553, "5.7.1 This login may not use that sender")
 LIMIT = after_data(550, "Daily sending limit exceeded")
 MISSING = after_data(550, "A non-existent account is among the recipients")
+RATE_LIMIT = after_data(451, "4.7.1 Ratelimit exceeded")
+GREYLISTED = at_rcpt(450, "4.2.0 Greylisted")
 GONE = at_rcpt(550, "5.1.1 No such user")
 
 
@@ -115,7 +117,7 @@ def test_a_copy_that_was_already_under_way_does_not_clear_a_text(history):
     assert history.state() is TextState.REFUSED_OFTEN
 
 
-@pytest.mark.parametrize("refusal", [UNEXPLAINED, LIMIT, MISSING, UNANSWERED])
+@pytest.mark.parametrize("refusal", [UNEXPLAINED, LIMIT, RATE_LIMIT, MISSING, UNANSWERED])
 def test_a_failure_with_another_reason_says_nothing_about_the_text(history, refusal):
     history.send("circular", refusal, *FIVE)
 
@@ -155,6 +157,29 @@ def test_an_old_text_for_dead_addresses_gets_only_every_other_probe(history):
     probes = [history.probe(SPAM, waiting)[0] for _ in range(4)]
 
     assert probes == ["f", "x", "g", "y"]
+
+
+def deferred(*addresses):
+    return [(address, "circular", False, True) for address in addresses]
+
+
+def test_every_other_probe_repeats_the_email_that_was_deferred_longest_ago(history):
+    history.send("circular", GREYLISTED, *FIVE)
+    waiting = [("f", "circular"), ("g", "circular"), ("h", "circular"), *deferred("c", "b", "a")]
+
+    probes = [history.probe(GREYLISTED, waiting)[0] for _ in range(4)]
+
+    assert probes == ["f", "a", "g", "b"]
+
+
+def test_an_address_that_is_deferred_for_good_does_not_take_every_probe(history):
+    history.send("circular", MISSING, "repaired")
+    history.send("circular", GREYLISTED, *FIVE)
+    waiting = [*deferred("a"), ("repaired", "circular")]
+
+    probes = [history.probe(GREYLISTED, waiting)[0] for _ in range(2)]
+
+    assert probes == ["a", "repaired"]
 
 
 def test_another_accepted_text_makes_the_retry_due_at_once(retesting):
@@ -220,6 +245,19 @@ def test_a_retry_that_fails_for_another_reason_decides_nothing(retesting, failur
     assert retesting.health.released == {"circular"}
 
 
+def test_a_retry_that_is_refused_temporarily_is_repeated_while_the_other_emails_wait(retesting):
+    retesting.send("circular", RATE_LIMIT, "working")
+
+    assert retesting.state() is TextState.RETESTING
+    assert retesting.health.released == set()
+
+
+def test_temporary_refusals_that_raise_the_alarm_end_the_retest(retesting):
+    retesting.send("circular", RATE_LIMIT, *"fghij")
+
+    assert retesting.state() is TextState.REFUSED_OFTEN
+
+
 def test_a_retry_that_is_refused_during_a_new_alarm_decides_nothing(retesting):
     retesting.send("other", LIMIT, "f")
 
@@ -237,19 +275,28 @@ def test_emails_without_a_notice_are_never_set_aside(history):
     assert not history.health.records[NO_NOTICE].is_held
 
 
-@pytest.mark.parametrize("refusal", [SPAM, UNEXPLAINED, LIMIT])
-def test_the_refusals_of_a_text_that_is_set_aside_blame_nobody_else(set_aside, refusal):
-    assessment = set_aside.send("circular", refusal, *FIVE)
+def test_the_refusals_of_a_text_that_is_set_aside_blame_nobody_else(set_aside):
+    assessment = set_aside.send("circular", SPAM, *FIVE)
 
     assert set_aside.alarm is None
     assert set_aside.health.mailbox.record_of("a").refused_at is None
     assert (assessment.cost, assessment.retry_after) == (0, HOUR)
 
 
-def test_a_text_that_is_set_aside_still_reveals_a_refused_sender(set_aside):
-    set_aside.send("circular", SENDER_REFUSED, "a")
+@pytest.mark.parametrize("failure", [SENDER_REFUSED, LIMIT, RATE_LIMIT, UNEXPLAINED])
+def test_a_text_that_is_set_aside_still_reveals_a_blocked_mailbox(set_aside, failure):
+    set_aside.send("circular", failure, *FIVE)
 
     assert set_aside.alarm is not None
+
+
+@pytest.mark.parametrize("failure", [LIMIT, RATE_LIMIT, UNEXPLAINED, UNANSWERED])
+def test_only_a_permanent_refusal_of_the_text_gives_it_up(set_aside, failure):
+    set_aside.now += 4 * DAY
+
+    set_aside.send("circular", failure, "working")
+
+    assert set_aside.state() is TextState.SET_ASIDE
 
 
 def test_a_text_that_is_set_aside_still_reveals_an_address_that_does_not_exist(set_aside):
@@ -299,7 +346,8 @@ def test_an_alarm_may_be_about_one_text_until_a_second_is_refused(refused_often)
     assert not may_be_one_text(refused_often.alarm, refused_often.health.records)
 
 
-def test_an_alarm_about_the_recipients_is_not_about_a_text(history):
-    history.send("circular", UNEXPLAINED, *FIVE)
+@pytest.mark.parametrize("refusal", [UNEXPLAINED, RATE_LIMIT])
+def test_an_alarm_about_the_recipients_or_a_rate_limit_is_not_about_a_text(history, refusal):
+    history.send("circular", refusal, *FIVE)
 
     assert not may_be_one_text(history.alarm, history.health.records)
