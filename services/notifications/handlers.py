@@ -16,6 +16,10 @@ from services.notifications.delivery.usecases.member_webhooks import create_memb
 from services.notifications.endpoints import store as endpoints
 from services.notifications.endpoints.store import machine_now
 from services.notifications.mail.store import officer_emails
+from services.notifications.mail.store.contact_order import (
+    retire_former_contacts,
+    revive_announced_contacts,
+)
 from services.notifications.mail.store.mandates import record_machine_mandates
 from services.notifications.mail.store.member_addresses import is_address_of_a_member
 from services.notifications.mail.usecases.emails import email_replaced_contacts, queue_email
@@ -80,6 +84,7 @@ from shared.contracts.membership import (
     MandateExpiring,
     MandateKind,
     MemberAcceded,
+    MemberEnded,
     MemberEndingAnnounced,
     MemberEndingRetracted,
     RepresentativeAppointed,
@@ -243,8 +248,9 @@ async def _apply_to_roster(
 ) -> None:
     """Apply changes of the member register to its local copy (the roster).
 
-    For new changes only: reset the muted categories of members that rejoined, tell the secretaries which notices new
-    members have missed and, if accounts are e-mail addresses (``issuer``), e-mail changes of representatives.
+    For new changes only: reset the muted categories of members that rejoined, revive or retire contact addresses, tell
+    the secretaries which notices new members have missed and, if accounts are e-mail addresses (``issuer``), e-mail
+    changes of representatives.
     """
     machine_mandates = (
         event.representative_id
@@ -261,7 +267,10 @@ async def _apply_to_roster(
     accessions = [change for change in unseen if isinstance(change, MemberAcceded)]
     if accessions:
         await unmute_rejoined(tx, [accession.register_version for accession in accessions])
+        await revive_announced_contacts(tx, accessions)
         await report_missed_members(tx, accessions)
+    if ended_ids := [change.member_id for change in unseen if isinstance(change, MemberEnded)]:
+        await retire_former_contacts(tx, ended_ids)
 
     if issuer is not None and not tx.is_repeat:
         await email_mandate_changes(tx, unseen, issuer, sender or "")
@@ -332,6 +341,7 @@ async def save_contacts(tx: Transaction, event: ContactsAnnounced, *, sender: st
 
     await unmute_for_new_contacts(tx, contacts)
     await endpoints.save_contacts(tx, contacts)
+    await retire_former_contacts(tx, contacts)
 
 
 async def _store_only(_tx: Transaction, _events: Sequence[Any]) -> None:

@@ -1,5 +1,6 @@
 """Dispatch of inbox events to their handlers: exactly once, and in order within each aggregate."""
 
+import heapq
 import json
 import random
 from collections import defaultdict
@@ -206,29 +207,35 @@ class EventDispatcher:
             async with in_index_order(tx):
                 runs = _contiguous_runs(last_handled, await _next_events(tx, last_handled))
 
-            tx.wakes.add(Topic.TIMERS)
-            return await strategy(tx, runs)
+            # Event ids sort by time, so the aggregates take turns as their events were published.
+            rows = heapq.merge(*(run.rows for run in runs), key=lambda row: row.event_id)
 
-    async def _all_at_once(self, tx: Transaction, runs: Sequence["_EventRun"]) -> int:
-        rows = [row for run in runs for row in run.rows]
+            tx.wakes.add(Topic.TIMERS)
+            return await strategy(tx, list(rows))
+
+    async def _all_at_once(self, tx: Transaction, rows: Sequence[IncomingEvent]) -> int:
         await self.dispatch(tx, rows)
         await _set_final_status(tx, rows, "done", unknown=self.unknown_types(rows))
         return len(rows)
 
-    async def _one_by_one(self, tx: Transaction, runs: Sequence["_EventRun"]) -> int:
+    async def _one_by_one(self, tx: Transaction, rows: Sequence[IncomingEvent]) -> int:
         """Handle each event in its own savepoint, and return the number that need no retry.
 
         An event that must be retried holds back the later events of its aggregate.
         """
         count = 0
-        for run in runs:
-            for row in run.rows:
-                with _traced(row) as attributes:
-                    if error := await self._attempt(tx, row):
-                        attributes[ERROR_TYPE] = error
-                        await _retry_later(tx, row, error)
-                        break
-                count += 1
+        failed: set[Aggregate] = set()
+        for row in rows:
+            if row.aggregate in failed:
+                continue
+
+            with _traced(row) as attributes:
+                if error := await self._attempt(tx, row):
+                    attributes[ERROR_TYPE] = error
+                    await _retry_later(tx, row, error)
+                    failed.add(row.aggregate)
+                else:
+                    count += 1
         return count
 
     async def _attempt(self, tx: Transaction, row: IncomingEvent) -> str | None:
@@ -266,7 +273,7 @@ class _EventRun:
     rows: list[IncomingEvent]
 
 
-_BatchStrategy = Callable[[Transaction, Sequence[_EventRun]], Awaitable[int]]
+_BatchStrategy = Callable[[Transaction, Sequence[IncomingEvent]], Awaitable[int]]
 
 
 _NEXT = text(

@@ -18,7 +18,9 @@ from shared.messaging.bus import Bus, BusMessage, BusUnavailable, PublishResult
 from shared.workers import part_failed
 
 MAX_BATCH_AGGREGATES = 200
-MAX_EVENTS_PER_AGGREGATE = 50
+MAX_EVENTS_PER_AGGREGATE = 500
+"""Above the number of aggregates, so that the contact addresses, which are one, keep up with a backlog of members."""
+
 REJECTED_PAUSE = 1
 MAX_REJECTED_PAUSE = 60
 UNROUTABLE_PAUSE = 5

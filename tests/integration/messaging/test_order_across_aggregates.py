@@ -1,0 +1,40 @@
+"""In a backlog, the events of different aggregates keep their order as far as one batch allows."""
+
+from shared.contracts.amendments import RollRequested
+from shared.contracts.base import envelope
+from shared.kernel.ids import new_id
+from shared.messaging.handler import each
+from shared.messaging.memory import MemoryBus
+from shared.messaging.relay import MAX_BATCH_AGGREGATES, Relay
+from tests.support.messaging.event_pipeline import consume_events
+from tests.support.messaging.events import an_event
+from tests.support.messaging.fake_service import SOME_DAY
+
+
+async def test_a_batch_is_handled_in_the_order_of_publication(new_database):
+    events = [an_event("rrq_2"), an_event("rrq_1"), an_event("rrq_2")]
+    envelopes = [
+        envelope(event, id=new_id("evt"), sequence=sequence, time=SOME_DAY)
+        for event, sequence in zip(events, [1, 1, 2], strict=True)
+    ]
+    handled = []
+
+    async def handle(_tx, event):
+        handled.append(event)
+
+    await consume_events(await new_database(), {RollRequested: [each(handle)]}, envelopes)
+
+    assert handled == events
+
+
+async def test_the_relay_does_not_leave_behind_an_aggregate_that_accompanies_all_others(
+    new_database,
+):
+    """Each accession comes with an event of the one aggregate that has all contact addresses."""
+    database = await new_database()
+    pairs = [(an_event(), an_event("rrq_1")) for _ in range(MAX_BATCH_AGGREGATES - 1)]
+    async with database.begin() as tx:
+        await tx.publish(*(event for pair in pairs for event in pair))
+    relay = Relay(database, MemoryBus(), has_consumer=lambda _type: False)
+
+    assert await relay.publish_waiting() == 2 * len(pairs)
