@@ -27,6 +27,19 @@ async def test_the_overview_links_to_the_pages_of_each_service(host: httpx.Async
     assert page.words.count(f"2 operations, version 1.2.3 ({build_id()})") == 2
 
 
+@pytest.mark.parametrize("part", ["all", "members", "cases"])
+async def test_the_reference_searches_a_copy_with_keywords_and_offers_the_document_without(
+    host: httpx.AsyncClient, part: str
+) -> None:
+    page = await page_at(host, "/docs/cases" if part == "cases" else f"/docs/reference/{part}")
+
+    (searched,) = page.attributes("data-document")
+    (offered,) = (attributes["href"] for _, attributes in page.tags if "download" in attributes)
+
+    assert "<!-- Keywords: list " in (await host.get(searched)).text
+    assert "<!--" not in (await host.get(str(offered))).raise_for_status().text
+
+
 async def test_a_single_service_serves_only_its_own_documentation() -> None:
     async with host_of([MEMBERSHIP], title="Membership alone") as alone:
         page = await page_at(alone, "/docs")
@@ -77,6 +90,7 @@ async def test_errors_with_the_same_code_share_one_page() -> None:
         "/openapi/service9137.json",
         "/openapi/for/audience9137.json",
         "/docs/reference/audience9137",
+        "/docs/search/audience9137.json",
         "/docs/assets/redoc.standalone.js",
         "/docs/assets/..%2fdocs.py",
         "/docs/assets/hub.html",

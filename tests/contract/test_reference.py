@@ -43,7 +43,7 @@ def test_each_operation_is_in_a_view_and_each_view_has_the_public_ones(views):
 
 def callers_of(operation_id):
     description = operations()[operation_id]["description"]
-    return description.partition("**Who may call it:** ")[2].partition(".\n")[0]
+    return description.partition("**Who may call it:** ")[2].removesuffix(".")
 
 
 def test_an_action_that_only_staff_can_take_is_not_offered_to_members(views):
@@ -144,7 +144,11 @@ def test_each_tag_has_its_own_display_name_a_description_and_a_group():
 def test_summaries_are_unique_and_each_operation_says_who_may_call_it():
     assert Counter(one["summary"] for one in operations().values()).most_common(1)[0][1] == 1
     assert all("**Who may call it:** " in one["description"] for one in operations().values())
-    assert "a representative with the scope vote.\n" in operations()["cast_vote"]["description"]
+    assert callers_of("cast_vote") == "a representative with the scope vote"
+
+
+def test_no_description_has_a_comment_that_generators_would_copy_into_code():
+    assert [id for id, one in operations().items() if "<!--" in one["description"]] == []
 
 
 def test_each_response_with_a_body_has_a_valid_example():

@@ -54,7 +54,7 @@ async def page(browser, origin, received):
     received.clear()
     async with await browser.new_page() as page:
         # The first request builds the document, which must not count against the browser's timeouts.
-        assert (await page.request.get(f"{origin}/openapi/for/systems.json", timeout=0)).ok
+        assert (await page.request.get(f"{origin}/docs/search/systems.json", timeout=0)).ok
         yield page
 
 

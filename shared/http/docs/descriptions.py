@@ -1,4 +1,4 @@
-"""Adds the descriptions that only the merged document has: who may call an operation, its keywords, and the fields."""
+"""Adds descriptions to the merged document: who may call an operation, the fields, and the reference's keywords."""
 
 import re
 import tomllib
@@ -55,6 +55,18 @@ def keywords_of(summary: str) -> list[str]:
     return list(dict.fromkeys([*summary_words, *related_words]))
 
 
+def add_keywords(document: Schema) -> None:
+    """Hide each operation's keywords in its description, where Scalar's search finds them.
+
+    Only the reference's own copy of a document gets them, because generators copy descriptions into code.
+    """
+    for path_item in document["paths"].values():
+        for operation in path_item.values():
+            keywords = " ".join(keywords_of(operation.get("summary", "")))
+            description = operation.get("description", "")
+            operation["description"] = f"{description}\n\n<!-- Keywords: {keywords} -->"
+
+
 def describe_fields(schemas: Mapping[str, Schema]) -> None:
     """Describe the fields that have no description in their model."""
     for name, schema in schemas.items():
@@ -65,7 +77,7 @@ def describe_fields(schemas: Mapping[str, Schema]) -> None:
 
 
 def describe_operations(documents: Mapping[str, Schema]) -> None:
-    """Say who may call each operation, add its keywords, and name the service in summaries that several services have."""
+    """Say who may call each operation, and name the service in summaries that several services have."""
     operations = [
         (service, operation)
         for service, document in documents.items()
@@ -81,10 +93,8 @@ def describe_operations(documents: Mapping[str, Schema]) -> None:
 
         if access := operation.get("x-access"):
             callers = operation.get("x-callers") or _readable_access(access)
-            keywords = " ".join(keywords_of(operation.get("summary", "")))
             operation["description"] = (
                 f"{operation.get('description', '')}\n\n**Who may call it:** {callers}."
-                f"\n\n<!-- Keywords: {keywords} -->"
             )
 
 

@@ -20,7 +20,8 @@ window.Scalar.createApiReference(reference, {
   // On localhost, Scalar advertises its vendor's SDK service, and has no option against it.
   customCss: ".generate-sdk-button, button[aria-haspopup=dialog].scalar-button-gradient { display: none !important }",
   hideDarkModeToggle: true,
-  documentDownloadType: "direct",
+  // This copy of the document has keywords for the search. The page links to the one without.
+  documentDownloadType: "none",
   showOperationId: true,
   generateTagSlug: ({ name }) => slug(name),
   generateOperationSlug: ({ operationId }) => operationId,
