@@ -9,7 +9,7 @@ import hashlib
 import json
 import os
 import zlib
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import AsyncExitStack, contextmanager
 from errno import EEXIST
 from functools import partial
@@ -40,6 +40,8 @@ from shared.stores.acts import BACKUPS_RESOURCE, record_audit_entry
 KEYS = "keys.json"
 AFTER_RESTORE = "after_restore"
 """Key in a table's ``info`` dict for SQL that is run after the table has been restored."""
+UNFINISHED = ", unfinished"
+"""Follows the marker in the first service's database until the whole restore has succeeded."""
 LOCK_SECONDS = 30
 OPERATOR = Actor(Subject("gongyue", "backup"), frozenset({Role.OPERATOR}))
 
@@ -138,6 +140,7 @@ def restore(
     administrator: str | None = None,
     *,
     other_keys: bool = False,
+    finish: Callable[[], None] = lambda: None,
 ) -> list[str]:
     """Restore all databases from ``file`` and migrate them to the current revisions.
 
@@ -145,7 +148,8 @@ def restore(
 
     Given an ``administrator`` URL, missing databases are created and the history tables are made append-only. With
     ``other_keys``, the configured keys need not match those of the backup. Each database is either restored completely
-    or left empty, so running the restore again after a failure fills those that are still empty.
+    or left empty, so running the restore again after a failure fills those that are still empty. ``finish`` runs
+    last, and the restore can be run again until that has succeeded.
 
     Recent events are published again, because the message broker has lost those that were in transit. Consumers
     ignore duplicates.
@@ -168,7 +172,7 @@ def restore(
                 _restore_rows,
                 service,
                 archive,
-                marker,
+                marker + UNFINISHED if service is services[0] else marker,
                 # Without a recorded check value, the keys are tested by decrypting the restored webhook secrets.
                 check_webhook_keys=not (other_keys or WEBHOOK_KEYS in key_checks),
             )
@@ -188,10 +192,18 @@ def restore(
         except Exception as error:
             raise NotRestored(
                 f"All databases are restored, but the migration of {service.name} failed: {error_summary(error)}\n"
-                "Run `gongyue migrate`: it does only what is missing."
-                " If votes may be lost, then run `gongyue recover --log-series`, which holds the open ballots."
+                "Before people use the suite, run the command again: it does only what is missing."
             ) from error
+
+    finish()
+    asyncio.run(_mark_finished(services[0], marker))
     return missing_key_settings(key_checks, services)
+
+
+async def _mark_finished(service: Service, marker: str) -> None:
+    async with AsyncExitStack() as stack:
+        connection = await _connect(service, stack)
+        await connection.execute(f"COMMENT ON TABLE alembic_version IS '{marker}'")
 
 
 def _key_checks_if_recorded(archive: ZipFile) -> dict[str, str]:
@@ -340,10 +352,11 @@ def _backup_marker(archive: ZipFile) -> str:
 async def _empty_services(services: Sequence[Service], marker: str) -> list[Service]:
     """Return the services whose databases are still empty.
 
-    Raises ``NotEmpty`` if no database is empty, or if a database has tables that were not restored from the backup
-    identified by ``marker``.
+    Raises ``NotEmpty`` if the restore has been finished, or if a database has tables that were not restored from the
+    backup identified by ``marker``.
     """
     empty = []
+    is_unfinished = False
     for service in services:
         async with AsyncExitStack() as stack:
             try:
@@ -354,10 +367,12 @@ async def _empty_services(services: Sequence[Service], marker: str) -> list[Serv
                 ) from error
             if not await connection.fetch(_TABLES):
                 empty.append(service)
-            elif await connection.fetchval(_STORED_MARKER) != marker:
+            elif (stored := await connection.fetchval(_STORED_MARKER)) == marker + UNFINISHED:
+                is_unfinished = True
+            elif stored != marker:
                 raise NotEmpty(service.name)
 
-    if not empty:
+    if not (empty or is_unfinished):
         raise NotEmpty(services[0].name)
     return empty
 

@@ -157,10 +157,7 @@ def restore(
 
     lists = _read_lists_or_exit(file.with_name(DELETIONS.file_name))
 
-    with selected_services(data, is_new=True) as services:
-        unset_keys = archive.restore(
-            file, services, None if data else administrator, other_keys=other_keys
-        )
+    def finish() -> None:
         ballots = [] if nothing_lost else asyncio.run(note_data_loss(services))
         console.print("[green]✓[/] All databases are restored.")
         for line in ballots:
@@ -168,6 +165,11 @@ def restore(
 
         if not lists_follow:
             _repeat_or_exit(services, lists)
+
+    with selected_services(data, is_new=True) as services:
+        unset_keys = archive.restore(
+            file, services, None if data else administrator, other_keys=other_keys, finish=finish
+        )
 
     if unset_keys:
         console.print(
@@ -290,8 +292,7 @@ def _repeat_or_exit(services: "Sequence[Service]", lists: _Lists) -> None:
     except Exception as error:
         sys.exit(
             f"The deletions and removals were not repeated: {archive.error_summary(error)}\n"
-            "Before people use the suite, run: gongyue repeat-deletions"
-            f" {lists.deletion_file if lists.deletions else lists.removal_file}"
+            "Before people use the suite, run the command again."
         )
 
     _report(lists.deletion_file, "Deletions of personal data", deletion_count)

@@ -68,7 +68,7 @@ async def describe(services: Sequence[Service], removals: Sequence[Removal]) -> 
 
 
 async def describe_since(services: Sequence[Service], since: datetime) -> list[str]:
-    """Return lines that name the records that existed at ``since``, and have been removed since."""
+    """Return lines that name the records that have been removed since ``since``, and return with a backup of then."""
     later = [stored for stored in await _read_stored(services) if _returns(stored.removal, since)]
     labels = {stored.removal.id: stored.label for stored in later}
     return _by_kind(services, [stored.removal for stored in later], labels.__getitem__)
@@ -77,7 +77,8 @@ async def describe_since(services: Sequence[Service], since: datetime) -> list[s
 def _returns(removal: Removal, since: datetime) -> bool:
     prefix, _, _ = removal.id.partition("_")
     had_existed = removal.id < min_id_at(prefix, since) and (removal.published_at or since) <= since
-    return had_existed and removal.at >= since
+    is_named_in_settings = removal.entry_digest is not None  # the next start appoints that officer
+    return (had_existed or is_named_in_settings) and removal.at >= since
 
 
 def _by_kind(

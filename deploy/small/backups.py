@@ -94,8 +94,13 @@ def send(file: Path) -> SftpFolder:
         )
 
     # After a reboot, the missed nightly backup can run before the service has found that it is replaced.
-    standby.require_off()
-    standby.require_own_address(settings.read()["GONGYUE_PUBLIC_URL"])
+    try:
+        standby.require_off()
+        standby.require_own_address(settings.read()["GONGYUE_PUBLIC_URL"])
+    except Stop as error:
+        raise Stop(
+            f"备份只保存在本服务器上：{file}", f"The backup is only on this server: {file}", error
+        ) from error
 
     remote_sizes = sftp_folder.sizes()
     unfinished = [name for name in remote_sizes if name.endswith(f"-{server_mark()}.zip.age.part")]

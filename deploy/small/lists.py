@@ -1,6 +1,6 @@
 """Merges the deletion list and the removal list, and copies them to and from the SFTP folder for a new server.
 
-The lists contain only ids, so they are not encrypted and can be read without the backup password.
+The lists contain only ids and hashes, so they are not encrypted and can be read without the backup password.
 """
 
 import re

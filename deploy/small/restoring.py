@@ -100,10 +100,10 @@ def _replace_data(
     try:
         gongyue = partial(as_administrator, settings=databases.settings_for_new(new_settings))
         restore_output = gongyue("restore", backup, "--lists-follow", *options)
-        _back_up_current_data()  # which also completes the lists
 
-        run("systemctl", "stop", "gongyue")
+        run("systemctl", "stop", "gongyue")  # first, so that the backup and the lists lack no entry
         try:
+            _back_up_current_data()
             repeat_output = gongyue("repeat-deletions", _copy_lists(backup))
             with nullcontext() if is_own else standby.entering():
                 databases.swap(incoming=NEW, outgoing=REPLACED)
@@ -276,8 +276,9 @@ def _back_up_current_data() -> None:
     except (Stop, OSError) as error:  # the data may be too damaged to back up
         show(str(error))
         if not ask(
-            "现有数据未能备份。仍然继续？",
-            "The current data could not be backed up. Go on?",
+            "现有数据未能备份，上次备份之后删除、撤回或终止的各项可能恢复。仍然继续？",
+            "The current data could not be backed up, so what was deleted, withdrawn or ended since the last backup may"
+            " return. Go on?",
             answers.is_yes,
         ):
             raise

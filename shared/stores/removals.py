@@ -24,6 +24,8 @@ class Removal(BaseModel, frozen=True):
     - ``kind``: the name of a ``RemovalKind``, possibly one of a later release.
     - ``published_at``: identifies the edition of a case's result, because a restore reuses edition numbers.
     - ``departures``: how often an officer has left.
+    - ``entry_digest``: the SHA-256 of the id and the entry in ``GONGYUE_OFFICERS`` of an officer who was removed on
+      the page. It identifies the person if the backup predates the record.
     - ``keep_webhooks``: the webhooks that outlive a mandate.
     """
 
@@ -32,6 +34,7 @@ class Removal(BaseModel, frozen=True):
     at: AwareDatetime
     published_at: AwareDatetime | None = None
     departures: Annotated[int, Field(ge=0, lt=2**31)] = 0
+    entry_digest: Annotated[str, Field(pattern=r"^[0-9a-f]{64}$")] | None = None
     keep_webhooks: tuple[RecordId, ...] = ()
 
 

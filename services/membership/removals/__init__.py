@@ -1,1 +1,1 @@
-"""Ended mandates, removed officers, void codes and rejected names, which a restore must not bring back."""
+"""Ended access, rejected names and deleted documents, which a restore must not bring back."""

@@ -1,5 +1,6 @@
-"""Ends mandates, voids codes, removes officers and rejects names again after a restore."""
+"""Ends mandates, voids codes, removes officers, rejects names and deletes documents again after a restore."""
 
+import hashlib
 from collections.abc import Iterable, Sequence
 from functools import partial
 
@@ -15,8 +16,8 @@ from services.membership.register.store import members
 from services.membership.register.usecases import lock_register
 from services.membership.removals import store
 from shared.db.transaction import Transaction
-from shared.kernel.actor import Actor, Role, Subject
-from shared.kernel.officer import RolesByAddress
+from shared.kernel.actor import Actor, Issuer, Role, Subject
+from shared.kernel.officer import Officer, RolesByAddress
 from shared.kernel.text import Text
 from shared.stores.removals import Removal, RemovalKind, Repeated
 
@@ -30,7 +31,7 @@ NO_OFFICER_LEFT = Text(
 )
 
 
-def removal_kinds(named_officers: RolesByAddress) -> list[RemovalKind]:
+def removal_kinds(named_officers: RolesByAddress, issuer: Issuer) -> list[RemovalKind]:
     """Return the service's kinds of removal. ``named_officers`` is the setting ``GONGYUE_OFFICERS``."""
     return [
         RemovalKind(
@@ -49,13 +50,19 @@ def removal_kinds(named_officers: RolesByAddress) -> list[RemovalKind]:
             name="officer",
             title=Text("已离任的工作人员", "Removed officers"),
             query=store.REMOVED_OFFICERS,
-            repeat=partial(remove_officers, named=named_officers),
+            repeat=partial(remove_officers, named=named_officers, issuer=issuer),
         ),
         RemovalKind(
             name="name",
             title=Text("已驳回的单位名称", "Rejected names of members"),
             query=store.REJECTED_NAMES,
             repeat=reject_names,
+        ),
+        RemovalKind(
+            name="application_document",
+            title=Text("已删除的申请材料", "Deleted documents of applications"),
+            query=store.DELETED_DOCUMENTS,
+            repeat=delete_documents,
         ),
     ]
 
@@ -65,26 +72,29 @@ async def end_mandates(tx: Transaction, listed: Sequence[Removal]) -> Repeated:
 
     The earliest ends first, so that cancelling a successor's mandate does not renew a listed predecessor's.
     """
-    member_ids = await store.members_of_unended_mandates(tx, {removal.id for removal in listed})
-    if not member_ids:
+    # A mandate that a restore has ended again is listed twice. The first time counts.
+    latest_first = sorted(listed, key=lambda removal: removal.at, reverse=True)
+    rows = await store.unended_mandates(tx, {removal.id: removal.at for removal in latest_first})
+    if not rows:
         return Repeated([])
 
     register = await lock_register(tx)  # the terminations that this applies are no repeats
     with tx.repeating():
-        for mandate_id, member_id in member_ids.items():
-            member = await members.lock_member(tx, member_id)
-            mandate = mandate_of(member, mandate_id)
+        for row in rows:
+            member = await members.lock_member(tx, row.member_id)
+            mandate = mandate_of(member, row.id)
             if not is_revocable(member, mandate, tx.now):  # it has ended with an earlier one
                 continue
 
-            facts = member.end_mandates(revoked_together(member, mandate_id, tx.now), tx.now)
-            kept = max(removal.keep_webhooks for removal in listed if removal.id == mandate_id)
+            facts = member.end_mandates(revoked_together(member, row.id, tx.now), tx.now)
+            kept = max(removal.keep_webhooks for removal in listed if removal.id == row.listed_id)
             await record_removal(
                 tx, register, member, OPERATOR, mandate, facts=facts, keep_webhooks=kept
             )
 
-    ended = [removal for removal in listed if removal.id in member_ids]
-    return Repeated(ended, await _needed_access_codes(tx, member_ids.values()))
+    ended_ids = {row.listed_id for row in rows}
+    ended = [removal for removal in listed if removal.id in ended_ids]
+    return Repeated(ended, await _needed_access_codes(tx, {row.member_id for row in rows}))
 
 
 async def void_codes(tx: Transaction, listed: Sequence[Removal]) -> Repeated:
@@ -105,22 +115,38 @@ async def _needed_access_codes(tx: Transaction, member_ids: Iterable[str]) -> li
 
 
 async def remove_officers(
-    tx: Transaction, listed: Sequence[Removal], named: RolesByAddress
+    tx: Transaction, listed: Sequence[Removal], named: RolesByAddress, issuer: Issuer
 ) -> Repeated:
     """Remove each officer whose record lacks a listed departure. A later appointment in the backup stays."""
-    officers = {officer.id: officer for officer in await lock_officers(tx)}
-
     removed = []
     with tx.repeating():
         for removal in sorted(listed, key=lambda removal: removal.departures, reverse=True):
-            officer = officers.pop(removal.id, None)
+            officer = _find_officer(removal, await lock_officers(tx), named, issuer)
             if officer and officer.departures < removal.departures:
                 await repeat_departure(tx, officer, removal.departures, named)
                 if officer.is_in_office:
-                    removed.append(removal)
+                    removed.append(removal.model_copy(update={"id": officer.id}))
 
     has_staff = any(officer.roles is None or officer.roles for officer in await read_officers(tx))
     return Repeated(removed, [NO_OFFICER_LEFT] if removed and not has_staff else [])
+
+
+def _find_officer(
+    removal: Removal, officers: Sequence[Officer], named: RolesByAddress, issuer: Issuer
+) -> Officer | None:
+    """Return the listed officer. If the backup predates the record, the settings may still appoint that person."""
+    if officer := next((officer for officer in officers if officer.id == removal.id), None):
+        return officer
+
+    for address in named:
+        blank = Officer(
+            id=removal.id, subject=issuer.subject(address), name=address, account=address
+        )
+        appointed = blank.with_settings(named)
+        digest = hashlib.sha256(f"{appointed.id}{appointed.set_as}".encode()).hexdigest()
+        if digest == removal.entry_digest:
+            return next((officer for officer in officers if address in officer.accounts), appointed)
+    return None
 
 
 async def reject_names(tx: Transaction, listed: Sequence[Removal]) -> Repeated:
@@ -133,3 +159,8 @@ async def reject_names(tx: Transaction, listed: Sequence[Removal]) -> Repeated:
         for name_id in unchecked:
             await decide_name(tx, name_id, NameStatus.REJECTED, OPERATOR)
     return Repeated([removal for removal in listed if removal.id in unchecked])
+
+
+async def delete_documents(tx: Transaction, listed: Sequence[Removal]) -> Repeated:
+    deleted = await store.delete_documents(tx, {removal.id for removal in listed})
+    return Repeated([removal for removal in listed if removal.id in deleted])

@@ -207,6 +207,18 @@ def test_going_back_names_nothing_that_is_newer_than_the_backup() -> None:
     assert gongyue("removed-since", "2000-01-01T00:00:00") == ""
 
 
+def test_going_back_names_a_newer_officer_whom_the_settings_would_appoint_again(
+    populated_databases: DatabaseUrls,
+) -> None:
+    execute_blocking(
+        populated_databases["membership"],
+        "INSERT INTO officers (id, subject, name, account, roles, set_as, departures, version)"
+        f" VALUES ('{new_id('ofc')}', 'gongyue li', 'Li', 'li', '{{}}', 'li secretary', 1, 2)",
+    )
+
+    assert "Li <li>" in gongyue("removed-since", "1970-01-01T08:00:00")
+
+
 def test_truncated_list_with_a_byte_order_mark_is_read_and_completed(tmp_path: Path) -> None:
     file, first, second = tmp_path / DELETIONS.file_name, a_line(), a_line()
     file.write_bytes(f"{first}\r\n{second[:-20]}".encode("utf-8-sig"))

@@ -9,9 +9,11 @@ import subprocess
 import sys
 from collections.abc import Iterator
 from pathlib import Path
+from shutil import copyfile
 from zipfile import ZipFile
 
 import pytest
+from rich.console import Console
 from typer.testing import CliRunner
 
 from deploy.cli import app
@@ -120,6 +122,33 @@ def test_repeated_restore_only_restores_the_remaining_databases(
     # All rows of the backup are there, once.
     assert query_int(empty_databases["amendments"], "SELECT count(*) FROM proposals") == 3
     assert query_int(empty_databases["membership"], "SELECT count(*) FROM members") == 61
+
+
+def test_a_restore_that_was_interrupted_before_its_lists_is_finished_by_running_it_again(
+    empty_databases: DatabaseUrls, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    file = copyfile(BACKUP_FILE, tmp_path / "old.zip")
+    with monkeypatch.context() as first_output:
+        first_output.setattr(Console, "print", interrupt)
+        assert restore(file).exit_code != 0
+    url = empty_databases["membership"]
+    listed = "SELECT max(id) FROM mandates WHERE removed_at IS NULL AND valid_until IS NULL"
+    mandate_id = asyncio.run(fetch_value(url, listed))
+    removal = {"kind": "mandate", "id": mandate_id, "at": "2020-01-01T00:00:00Z"}
+    (tmp_path / "removals.jsonl").write_text(json.dumps(removal))
+
+    repeated = restore(file)
+
+    assert "Ended mandates: 1" in repeated.output
+
+
+def interrupt(*_: object, **__: object) -> None:
+    raise KeyboardInterrupt
+
+
+async def fetch_value(url: str, query: str) -> object:
+    async with raw_connection(url) as db:
+        return await db.fetchval(query)
 
 
 def invalid_backup(kind: str, folder: Path) -> Path:

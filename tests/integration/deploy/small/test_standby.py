@@ -6,7 +6,7 @@ import pytest
 from starlette.responses import Response
 
 from deploy.small import backups, checks, settings, standby
-from deploy.small.server_id import HEADER, new_server_id
+from deploy.small.server_id import HEADER, fetch_server_id, new_server_id
 from deploy.small.system import Stop
 from tests.support.deployment.offsite_storage import offsite_storage
 from tests.support.deployment.standby import ANOTHER_SERVER, serving
@@ -39,6 +39,18 @@ async def test_a_server_on_standby_deletes_no_backup(marker, offsite_storage, tm
         await asyncio.to_thread(offsite_storage.delete, "backup")
 
     assert (tmp_path / "away/backup").exists()
+
+
+async def test_a_server_on_standby_says_where_its_backup_is(
+    marker, offsite_storage, tmp_path, monkeypatch
+):
+    """After the host name has moved, this file is the only one with the last entries."""
+    monkeypatch.setattr(settings, "SERVER_ENV_FILE", tmp_path / "server")
+    settings.write(offsite_storage.settings(), settings.SERVER_ENV_FILE)
+    marker.touch()
+
+    with pytest.raises(Stop, match=r"last\.zip(?s:.*)on standby"):
+        backups.send(tmp_path / "last.zip")
 
 
 async def test_a_server_on_standby_can_download_a_backup(marker, offsite_storage, tmp_path):
@@ -109,6 +121,13 @@ async def test_an_address_that_refuses_connections_is_accepted(own_url):
         pass
 
     await asyncio.to_thread(standby.require_own_address, url)
+
+
+@pytest.mark.parametrize("location", ["https://xn--/", "mailto:office"])
+async def test_a_site_that_redirects_to_an_invalid_url_has_no_id(location):
+    redirect = Response(status_code=302, headers={"Location": location})
+    async with serving(redirect, lifespan="off") as url:
+        assert await fetch_server_id(url) is None
 
 
 def test_overdue_tasks_are_no_problem_on_standby(marker):
