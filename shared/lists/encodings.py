@@ -31,12 +31,18 @@ def detect_encoding(data: bytes) -> str:
             "a web page or XML: open it in a spreadsheet program and save it as XLSX"
         )
 
-    match = from_bytes(
+    matches = from_bytes(
         data,
         cp_isolation=[*_ACCEPTED, *_REFUSED],
         threshold=math.inf,  # a table can have more punctuation than the default allows for prose
         preemptive_behaviour=False,  # a cell that says "charset=…" declares nothing
-    ).best()
-    if match is None or match.encoding not in _ACCEPTED:
+    )
+    ranking = [match.encoding for match in matches]
+    best = ranking[0] if ranking else ""
+
+    # UTF-8 ranks low if it has many symbols such as ® or ×, but only UTF-16 and UTF-32 are often valid UTF-8 too.
+    if "utf_8" in ranking and not best.startswith(("utf_16", "utf_32")):
+        return "utf_8_sig"
+    if best not in _ACCEPTED:
         raise ListUnreadable(UNCLEAR_ENCODING)
-    return "utf_8_sig" if match.encoding == "utf_8" else match.encoding
+    return best

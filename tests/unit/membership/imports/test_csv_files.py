@@ -65,6 +65,21 @@ def test_utf8_is_recognized_by_a_single_name(name: str, others: int) -> None:
     assert name in [cells[0] for _, cells in sheet.rows]
 
 
+@pytest.mark.parametrize("count", [1, 300])
+@pytest.mark.parametrize("name", ["ÄÖÜ AG", "A®", "5×3", "£5", "Été Créé", "Łódź Żółć"])
+def test_utf8_with_many_symbols_or_accents_is_read(name: str, count: int) -> None:
+    sheet = csv_sheet(("name\n" + f"{name}\n" * count).encode())
+
+    assert [cells for _, cells in sheet.rows] == [["name"], *[[name]] * count]
+
+
+@pytest.mark.parametrize("encoding", ["utf-16-le", "utf-16-be"])
+def test_an_english_list_in_utf16_is_read_although_it_is_valid_utf8(encoding: str) -> None:
+    sheet = csv_sheet(english_list("Acme Inc", 0).encode(encoding))
+
+    assert [cells[0] for _, cells in sheet.rows] == ["Company Name", "Acme Inc"]
+
+
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "gb18030", "utf-16", "utf-16-le"])
 def test_a_list_that_is_mostly_symbols_is_read(encoding: str) -> None:
     row = ["示例科技有限公司", *["★★★", "√", "/", "—"] * 5]
