@@ -10,6 +10,9 @@ JSON = "application/json"
 _SENT_BY_DEFAULT = "text/plain"
 """A media type that does not count as a preference, because some HTTP clients always send ``text/plain, */*``."""
 
+_MAX_CONTENT_TYPE_LENGTH = 1_000
+"""The ``email`` package parses parameters in quadratic time. A form's boundary has at most 70 characters."""
+
 _QUOTED = re.compile(r'"(?>(?:[^"\\]|\\.)*)"?')
 _Q_VALUE = re.compile(r"0?\.[0-9]+|1(?:\.0*)?")  # Java omits the leading zero
 
@@ -59,9 +62,11 @@ def _weight_of(media_range: str) -> float:
 
 
 def allows_utf8(header: str) -> bool:
-    """Check whether a ``Content-Type`` header specifies UTF-8 or no charset at all."""
+    """Check whether a ``Content-Type`` header specifies UTF-8 or no charset at all. An overlong one does not."""
     if ";" not in header:
         return True
+    if len(header) > _MAX_CONTENT_TYPE_LENGTH:
+        return False
 
     message = Message()
     message["Content-Type"] = header

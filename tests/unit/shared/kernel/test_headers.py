@@ -58,6 +58,10 @@ def test_charset_other_than_utf8_is_detected(parameters: str) -> None:
     assert not allows_utf8(f"application/json; v=1; {parameters}")
 
 
+def test_a_content_type_that_is_too_long_to_parse_quickly_is_refused() -> None:
+    assert not allows_utf8('multipart/form-data; boundary="' + ";" * 5_000)
+
+
 @pytest.mark.parametrize(
     "content_type", ['Application/JSON ; Charset="UTF-8"', "application/json;v=1;charset=utf-8;"]
 )
