@@ -35,6 +35,11 @@ def from_chinese(written: str) -> int | None:
     return _FROM_CHINESE.get(written.translate(_FORMAL_TO_PLAIN))
 
 
+def with_arabic_digits(text: str) -> str:
+    """Replace single Chinese digits: 二〇二七 becomes 2027."""
+    return text.translate(_TO_ARABIC)
+
+
 def with_arabic_numerals(text: str) -> str:
     """Replace single Chinese digits and the numbers up to 99: 二〇二七年十月二十一日 becomes 2027年10月21日."""
-    return _TENS.sub(lambda tens: f"{tens[1] or 1}{tens[2] or 0}", text.translate(_TO_ARABIC))
+    return _TENS.sub(lambda tens: f"{tens[1] or 1}{tens[2] or 0}", with_arabic_digits(text))

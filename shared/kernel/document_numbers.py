@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from unicodedata import normalize
 
-from shared.kernel.chinese_numerals import with_arabic_numerals
+from shared.kernel.chinese_numerals import with_arabic_digits
 from shared.kernel.errors import Conflict, Invalid
 from shared.kernel.text import Text
 
@@ -104,7 +104,7 @@ class DocumentNumber:
         if self.named_year:
             return self.named_year == year
 
-        for groups in _POSSIBLE_YEAR.findall(with_arabic_numerals(self.text)):
+        for groups in _POSSIBLE_YEAR.findall(with_arabic_digits(self.text)):
             possible_year = 2000 + int("".join(groups))
             if abs(possible_year - year) <= _NEARBY_YEARS:
                 return possible_year == year

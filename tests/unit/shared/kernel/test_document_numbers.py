@@ -59,7 +59,7 @@ def test_a_number_with_an_unrecognized_year_is_continued_only_in_that_year(typed
 
 
 @pytest.mark.parametrize(
-    "typed", ["Circular 27", "Circular 270", "B2B-27", "三届第27号", "YIA/2027/27"]
+    "typed", ["Circular 27", "Circular 270", "B2B-27", "三届第27号", "二十五届3号", "YIA/2027/27"]
 )
 def test_a_number_with_a_recognized_year_or_none_is_continued_in_a_new_year(typed):
     assert DocumentNumber.parse(typed).can_continue_in(2028)
