@@ -37,7 +37,8 @@ PICTURES = (
     FileType("image/webp", (".webp",), rb"RIFF.{4}WEBP"),
     FileType("image/bmp", (".bmp",), rb"BM.{4}\x00{4}"),
     FileType("image/tiff", (".tif", ".tiff"), rb"II\*\x00|MM\x00\*", is_container=True),
-    FileType("image/heic", (".heic", ".heif"), rb".{4}ftyphei[cx]"),
+    FileType("image/heic", (".heic", ".heif"), rb".{4}ftyp(?:hei[cx]|mif1)"),
+    FileType("image/avif", (".avif",), rb".{4}ftypavif"),
 )
 
 ZIP = FileType("application/zip", (".zip",), rb"PK\x03\x04", is_container=True)

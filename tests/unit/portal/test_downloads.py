@@ -65,6 +65,8 @@ TYPED_FILES = {
     "a.tif": (b"II*\0", "image/tiff"),
     "a.tiff": (b"MM\0*", "image/tiff"),
     "a.heic": (b"\0\0\0\x18ftypheic", "image/heic"),
+    "a.heif": (b"\0\0\0\x18ftypmif1", "image/heic"),
+    "a.avif": (b"\0\0\0\x1cftypavif", "image/avif"),
     "a.doc": (old_office_file("WordDocument"), "application/msword"),
     "a.xls": (old_office_file("Workbook"), "application/vnd.ms-excel"),
     "a.ppt": (old_office_file("PowerPoint Document"), "application/vnd.ms-powerpoint"),

@@ -108,6 +108,7 @@ def test_only_a_password_for_opening_is_an_obstacle():
         (OLD_FORMAT, "old_word_file"),
         (OLD_FORMAT + "EncryptedPackage".encode("utf-16-le"), "password"),
         (b"\xff\xd8\xff\xe0", "picture"),
+        (b"\0\0\0\x18ftypmif1", "picture"),
         (b"{\\rtf1", "other_format"),
         (zipped({"OFD.xml": "<a/>"}), "other_format"),
         (PDF[:-5000], "damaged"),
