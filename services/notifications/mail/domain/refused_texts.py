@@ -56,6 +56,12 @@ RETRY_INTERVALS = {
     TextState.SET_ASIDE: timedelta(hours=1),  # a provider may block a sender who insists
 }
 
+FREE_RETRIES_FOR = {TextState.RETESTING: timedelta(hours=1), TextState.SET_ASIDE: GIVE_UP_AFTER}
+"""For how long a retry that is refused temporarily is just repeated, and uses none of its e-mail's attempts.
+
+A retest follows an accepted e-mail, so a rate limit would otherwise cancel each one.
+"""
+
 BLAMED_STATES = (TextState.SET_ASIDE, TextState.GIVEN_UP)
 
 
@@ -81,6 +87,9 @@ class TextRecord:
     def is_held(self) -> bool:
         """Whether its e-mails are kept out of the ordinary sending and of probes."""
         return self.state is TextState.RETESTING or self.state in BLAMED_STATES
+
+    def has_free_retries(self, now: datetime) -> bool:
+        return self.state in FREE_RETRIES_FOR and now - self.since < FREE_RETRIES_FOR[self.state]
 
     def is_retry_due(self, now: datetime) -> bool:
         return self.next_retry_at is not None and self.next_retry_at <= now
@@ -137,13 +146,14 @@ class TextHealth:
             return self._set_aside(email.text, response, now)
 
         assessment = self.mailbox.assess(email.address, response, started_at=started_at, now=now)
-        # A retest follows an accepted e-mail, so a rate limit would cancel each one.
-        may_pass_later = _is_temporary(response) and not self.mailbox.is_failing
+        may_pass_later = is_retry and _is_temporary(response) and not self.mailbox.is_failing
+        if record and may_pass_later and record.has_free_retries(now):
+            return Assessment(cost=0, retry_after=RETRY_INTERVALS[record.state])
 
         if response.outcome is AttemptOutcome.DELIVERED:
             self._clear(email.text, started_at)
             self.record_acceptance(started_at=started_at, now=now)
-        elif record and record.state is TextState.RETESTING and is_retry and not may_pass_later:
+        elif record and record.state is TextState.RETESTING and is_retry:
             self._cancel_retest(email.text, now)
             self.released.add(email.text)
 

@@ -252,6 +252,28 @@ def test_a_retry_that_is_refused_temporarily_is_repeated_while_the_other_emails_
     assert retesting.health.released == set()
 
 
+@pytest.mark.parametrize("held", ["retesting", "set_aside"])
+def test_a_retry_that_is_refused_temporarily_uses_none_of_the_emails_attempts(request, held):
+    """Retries are more frequent than the schedule, so ten of them would give the e-mail up early."""
+    assessment = request.getfixturevalue(held).send("circular", RATE_LIMIT, "a")
+
+    assert assessment.cost == 0
+
+
+def test_an_hour_of_temporary_refusals_ends_the_retest(retesting):
+    retesting.now += HOUR
+
+    retesting.send("circular", RATE_LIMIT, "a")
+
+    assert retesting.state() is TextState.REFUSED_OFTEN
+
+
+def test_temporary_refusals_count_once_a_text_has_been_set_aside_for_three_days(set_aside):
+    set_aside.now += 3 * DAY
+
+    assert set_aside.send("circular", RATE_LIMIT, "a").cost == 1
+
+
 def test_temporary_refusals_that_raise_the_alarm_end_the_retest(retesting):
     retesting.send("circular", RATE_LIMIT, *"fghij")
 
