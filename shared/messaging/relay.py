@@ -21,6 +21,7 @@ MAX_BATCH_AGGREGATES = 200
 MAX_EVENTS_PER_AGGREGATE = 500
 """Above the number of aggregates, so that the contact addresses, which are one, keep up with a backlog of members."""
 
+MAX_BATCH_EVENTS = 10_000
 REJECTED_PAUSE = 1
 MAX_REJECTED_PAUSE = 60
 UNROUTABLE_PAUSE = 5
@@ -49,7 +50,7 @@ _CLAIM = text(
           AND sequence >= heads.sequence AND sequence < heads.sequence + :followers
         ORDER BY sequence LIMIT :followers
     ) AS o
-    ORDER BY o.position
+    ORDER BY o.position LIMIT :events
     """  # noqa: S608 - no user input
 )
 
@@ -115,7 +116,10 @@ class Relay:
         async with self._database.begin_untimed() as tx:
             async with in_index_order(tx):
                 rows = await tx.rows(
-                    _CLAIM, heads=MAX_BATCH_AGGREGATES, followers=MAX_EVENTS_PER_AGGREGATE
+                    _CLAIM,
+                    heads=MAX_BATCH_AGGREGATES,
+                    followers=MAX_EVENTS_PER_AGGREGATE,
+                    events=MAX_BATCH_EVENTS,
                 )
             if not rows:
                 # Without a row, the query has not said whether replays are waiting.

@@ -38,3 +38,16 @@ async def test_the_relay_does_not_leave_behind_an_aggregate_that_accompanies_all
     relay = Relay(database, MemoryBus(), has_consumer=lambda _type: False)
 
     assert await relay.publish_waiting() == 2 * len(pairs)
+
+
+async def test_a_batch_of_the_relay_is_bounded_and_has_the_oldest_events(new_database, monkeypatch):
+    monkeypatch.setattr("shared.messaging.relay.MAX_BATCH_EVENTS", 3)
+    database = await new_database()
+    async with database.begin() as tx:
+        published = await tx.publish(*map(an_event, ["rrq_1", "rrq_2"] * 2))
+
+    await Relay(database, MemoryBus(), has_consumer=lambda _type: False).publish_waiting()
+
+    async with database.read() as db:
+        rows = await db.rows("SELECT event_id FROM outgoing_events WHERE published_at IS NULL")
+    assert [row.event_id for row in rows] == [published[-1].id]
