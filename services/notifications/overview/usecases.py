@@ -11,6 +11,7 @@ from services.notifications.circulars.store import circulars, visibility
 from services.notifications.circulars.store.blocking import notice_about
 from services.notifications.circulars.usecases.circulars import publish_reminders
 from services.notifications.mail.store import emails, last_contacts
+from services.notifications.mail.store.contact_order import later_contacts
 from services.notifications.mail.usecases.email_queue import report_unreachable_former_members
 from services.notifications.notices.domain.announcement import Announcement
 from services.notifications.notices.store.notices import names_of
@@ -139,11 +140,19 @@ LIST_ID = f"fup_{'0' * ID_DIGITS}"
 async def delete_copies(tx: Transaction, event: DataDeleted) -> None:
     """Erase the copies of deleted personal data from stored events, e-mails, notices, endpoints and delivery logs.
 
-    The hashes of notices remain in the public log.
+    The hashes of notices remain in the public log. A member that has returned since keeps its new address.
     """
+    is_saved = await later_contacts(tx, event.last_contacts, tx.event_time or tx.now)
+    but_new_addresses = {
+        "former_contacts": [*event.former_contacts, *is_saved],
+        "last_contacts": [unit for unit in event.last_contacts if unit not in is_saved],
+    }
+
     await store.redact_rejoining_applicants(tx, event.returning_members)
-    await redact_events(tx, event)
-    await store.delete_contacts(tx, event.last_contacts)
+    await redact_events(tx, event.model_copy(update=but_new_addresses))
+    await store.delete_contacts(
+        tx, [unit for unit in event.last_contacts if not is_saved.get(unit)]
+    )
     await store.erase_former_contacts(tx, [*event.former_contacts, *event.last_contacts])
     await store.erase_personal_texts(tx, event.application_ids, event.representative_ids)
     await store.erase_authors(tx, event.representative_ids)

@@ -7,7 +7,9 @@ from services.notifications.notices.domain.announcement import Announcement, not
 from services.notifications.notices.domain.log_entry import entry_of_notice
 from services.notifications.notices.domain.message import message_of_notice
 from services.notifications.notices.domain.notice import AudienceKind, Notice
+from services.notifications.notices.errors import RosterBehind
 from services.notifications.notices.store import log_entries, notices
+from services.notifications.notices.store.backlog import has_older_register_changes
 from shared.db.transaction import Transaction
 from shared.kernel.ids import new_id
 
@@ -26,6 +28,10 @@ async def issue_announcement(
     """
     if await notices.has_notice(tx, announcement.kind, announcement.about_id, event_id, digest):
         return
+
+    follows_roster = announcement.audience.kind in (AudienceKind.ALL, AudienceKind.SECTOR)
+    if follows_roster and await has_older_register_changes(tx, event_id):
+        raise RosterBehind
 
     if announcement.kind == DAILY_REMINDER:
         # Today's reminder supersedes the earlier ones.
