@@ -75,7 +75,12 @@ async def running_caddy(text: str, upstream: int, log: Path) -> AsyncIterator[in
 
 
 def verbose(configuration: str) -> str:
-    return configuration.replace("stderr crit", "stderr warn")
+    return re.sub("stderr (crit|emerg)", "stderr warn", configuration)
+
+
+def failing_critically(configuration: str) -> str:
+    """nginx rates a missing socket as critical, like a full disk or a lack of file descriptors."""
+    return configuration.replace("http://$upstream", "http://unix:/tmp/missing.sock")
 
 
 def as_in_the_manual(configuration: str) -> str:
@@ -90,6 +95,19 @@ async def test_the_gateway_logs_no_complaint(tmp_path: Path) -> None:
     warnings = await log_of_complaints(partial(running_gateway, change=verbose), tmp_path)
     assert PATH in warnings
     assert "buffered to a temporary file" not in warnings
+
+
+async def test_the_gateway_logs_no_complaint_that_meets_a_critical_error(tmp_path: Path) -> None:
+    log = tmp_path / "log"
+
+    async with (
+        running_gateway(free_port(), failing_critically, log) as port,
+        httpx.AsyncClient(trust_env=False) as http,
+    ):
+        response = await http.post(f"http://127.0.0.1:{port}{PATH}", content=b"text")
+
+    assert response.status_code == 502
+    assert PATH not in log.read_text()
 
 
 async def test_the_nginx_of_the_manual_logs_no_complaint(tmp_path: Path) -> None:
