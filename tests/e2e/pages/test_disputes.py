@@ -342,7 +342,7 @@ async def test_every_page_and_form_works_for_a_complaint_to_the_authority_and_it
 
         await switch(they, "authority", "/oversight-reports")
         sealed = encrypt_answer("已受理。", report, X25519PrivateKey.generate())
-        await they.do("Received around", {"sealed": sealed})
+        await they.do("Received around", {"sealed": f"{report['id']} {sealed}"})
         await they.sees("Your reply has been sent")
 
         await switch(they, "public", "/oversight")

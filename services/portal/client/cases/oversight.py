@@ -112,8 +112,8 @@ class OversightApi(Endpoints):
             Listing[SealedComplaint], "oversight-reports", answered=answered, cursor=cursor
         )
 
-    async def answer(self, id: str, sealed: str, written_for: str | None) -> None:
-        body = {"sealed": sealed, **non_empty_fields(report_id=written_for)}
+    async def answer(self, id: str, sealed: str, written_for: str) -> None:
+        body = {"report_id": written_for, "sealed": sealed}
         await self._request("POST", "oversight-reports", id, "answer", body=body)
 
     async def public_statistics(self) -> Statistics:

@@ -62,6 +62,10 @@ ANSWER = ActionTexts(
     _l("Your reply has been sent. The complainant can read it with their follow-up code."),
     button=_l("Send the encrypted reply"),
 )
+NOT_A_REPLY = _l(
+    "This is not an encrypted reply. Copy the whole result from oversight.html. "
+    "If it does not start with the complaint’s ID, download that page again."
+)
 
 
 class ComplaintForm(Form):
@@ -124,11 +128,14 @@ class SealedReplyForm(Form):
     )
 
     @property
-    def id_and_ciphertext(self) -> tuple[str | None, str]:
-        """The id of the complaint for which the reply was written, if it was pasted too, and the encrypted reply."""
-        pasted = "".join(self.sealed.value.split())
-        match = _PASTED_REPLY.fullmatch(pasted)
-        return (match["id"], match["sealed"]) if match else (None, pasted)
+    def id_and_ciphertext(self) -> tuple[str, str]:
+        """The id of the complaint for which the reply was written, and the encrypted reply. Blank if unreadable."""
+        match = _PASTED_REPLY.fullmatch("".join(self.sealed.value.split()))
+        return (match["id"], match["sealed"]) if match else ("", "")
+
+    def validate_sealed(self, _field: TextAreaField) -> None:
+        if not all(self.id_and_ciphertext):
+            raise ValidationError(str(NOT_A_REPLY))
 
 
 @router.api_route("/oversight", methods=FORM)
@@ -210,9 +217,8 @@ async def answer_complaint(page: PublicPage, id: str) -> Response:
     form = await page.form(SealedReplyForm)
 
     if await form.is_valid():
-        message = _("This is not an encrypted reply. Copy the whole result from oversight.html.")
         written_for, sealed = form.id_and_ciphertext
-        with form.sending() as api, _replacing_errors("/sealed", message):
+        with form.sending() as api, _replacing_errors("/sealed", str(NOT_A_REPLY)):
             await api.oversight.answer(id, sealed, written_for)
             return page.redirect("oversight-reports", ANSWER.done)
 

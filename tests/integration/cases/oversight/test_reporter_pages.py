@@ -203,6 +203,18 @@ async def test_the_reply_form_rejects_an_unencrypted_text(
     assert "not an encrypted reply" in text_of(refused)
 
 
+async def test_the_reply_form_rejects_a_reply_without_its_id(
+    app: RunningApp, browser: Browser, authority_key: X25519PrivateKey
+) -> None:
+    _, report = await complain_and_sign_in_as_authority(app, browser)
+    address = f"/en/oversight-reports/{report['id']}/answer"
+    sealed = encrypt_answer("已受理。", report, authority_key)
+
+    refused = await browser.submit(address, {"sealed": sealed})
+
+    assert "download that page again" in text_of(refused)
+
+
 async def test_an_encrypted_reply_pasted_with_a_line_break_reaches_the_complainant(
     app: RunningApp, browser: Browser, authority_key: X25519PrivateKey
 ) -> None:
@@ -210,7 +222,7 @@ async def test_an_encrypted_reply_pasted_with_a_line_break_reaches_the_complaina
     address = f"/en/oversight-reports/{report['id']}/answer"
     sealed = encrypt_answer("已受理。", report, authority_key)
 
-    sent = await browser.submit(address, {"sealed": f"{sealed[:76]}\n{sealed[76:]}"})
+    sent = await browser.submit(address, {"sealed": f"{report['id']} {sealed[:76]}\n{sealed[76:]}"})
 
     assert sent.status_code == 303
     assert "已受理。" in text_of(await browser.submit("/en/oversight/follow-up", {"code": code}))
@@ -221,9 +233,11 @@ async def test_an_answered_complaint_keeps_its_link_for_a_second_reply(
 ) -> None:
     _, report = await complain_and_sign_in_as_authority(app, browser)
     address = f"/en/oversight-reports/{report['id']}/answer"
+    sealed = encrypt_answer("已受理。", report, authority_key)
 
-    await browser.submit(address, {"sealed": encrypt_answer("已受理。", report, authority_key)})
+    sent = await browser.submit(address, {"sealed": f"{report['id']} {sealed}"})
 
+    assert sent.status_code == 303
     assert address in (await browser.http.get("/en/oversight-reports")).text
 
 
