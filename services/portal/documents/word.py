@@ -2,18 +2,21 @@
 
 import math
 import re
-from collections.abc import Callable, Hashable, Sequence
+from collections.abc import Sequence
 from copy import deepcopy
 from datetime import UTC, datetime, time
+from functools import cache, partial
 from io import BytesIO
-from typing import Any
+from typing import cast
 
 import docx
 from docx.enum.table import WD_CELL_VERTICAL_ALIGNMENT
 from docx.enum.text import WD_ALIGN_PARAGRAPH
 from docx.oxml.ns import qn
-from docx.oxml.xmlchemy import BaseOxmlElement
-from docx.shared import Emu, Mm, Pt
+from docx.oxml.table import CT_Row, CT_Tbl
+from docx.oxml.text.paragraph import CT_P
+from docx.shared import Emu, Length, Mm, Pt
+from docx.table import Table as WordTable
 from docx.text.paragraph import Paragraph as WordParagraph
 
 from services.portal.documents.model import Annotations, Document, Paper, Paragraph, Table
@@ -24,7 +27,6 @@ from services.portal.documents.word_styles import (
     add_character_property,
     blank_file,
     element,
-    keep_on_one_page,
     move_to_foot_of_page,
 )
 from services.portal.languages import LANGUAGES
@@ -69,23 +71,24 @@ def word_file(papers: Sequence[Paper], language: str) -> bytes:
 
 
 class _Writer:
-    """A builder of one Word file. python-docx cannot copy or move paragraphs and tables, so lxml's methods do that."""
+    """A builder of one Word file.
+
+    python-docx searches the whole body for each new paragraph or table, and all styles for each use of one. So this
+    class inserts and copies elements with lxml's methods, and names a style by its id.
+    """
 
     def __init__(self, language: str) -> None:
         self._language = language
         self._file = docx.Document(BytesIO(blank_file(language)))
-        self._styles = {style.name: style for style in self._file.styles}
-        self._body = self._file.element.find(qn("w:body"))
-        self._finished: list[BaseOxmlElement] = []
-        self._block_cache: dict[Hashable, BaseOxmlElement] = {}
+        self._style_ids = {style.name: style.style_id for style in self._file.styles}
+        self._page_settings = self._file.element.find(qn("w:body"))[-1]
+        self._paragraphs: dict[tuple[str, str], CT_P] = {}
+        self._tables: dict[str, CT_Tbl] = {}
         self._last_paragraph: WordParagraph | None = None
         self._needs_new_page = False
 
     def save(self, first: Document) -> bytes:
         """Return the finished file, with the title and date of the ``first`` document as its properties."""
-        # Put back the finished documents, which were set aside to keep python-docx fast.
-        self._body[:0] = self._finished
-
         properties = self._file.core_properties
         properties.title = shortened(_NOT_IN_XML.sub("", first.title), _MAX_PROPERTY_LENGTH)
         properties.author = ""
@@ -117,10 +120,6 @@ class _Writer:
         self._write_imprint(document)
         self._needs_new_page = True
 
-        # python-docx searches the whole body for each paragraph and table, so only the page settings stay in it.
-        self._finished += self._body[:-1]
-        del self._body[:-1]
-
     def number_pages(self) -> None:
         """Put “— 1 —” at the outer edge of each page."""
         self._file.settings.odd_and_even_pages_header_footer = True
@@ -132,7 +131,7 @@ class _Writer:
 
         for footer, side in sides:
             paragraph = footer.paragraphs[0]
-            paragraph.style = self._styles["Footer"]
+            paragraph.style = "Footer"
             paragraph.alignment = side
             paragraph.add_run("— ")
             field = element("w:fldSimple", instr="PAGE")
@@ -140,28 +139,25 @@ class _Writer:
             paragraph.paragraph_format.element.append(field)
             paragraph.add_run(" —")
 
-    def _add_block(self, key: Hashable, build: Callable[[], None]) -> Any:
-        """Add a paragraph or a table, and return its element. ``build`` runs once for each ``key``.
-
-        Most blocks are the same for all recipients, and copying is faster than building.
-        """
-        page_settings = self._body[-1]
-        if key in self._block_cache:
-            page_settings.addprevious(deepcopy(self._block_cache[key]))
-        else:
-            build()
-            self._block_cache[key] = deepcopy(page_settings.getprevious())
-        return page_settings.getprevious()
-
     def _write(self, text: str, style: str) -> WordParagraph:
-        def build() -> None:
-            self._file.add_paragraph(_NOT_IN_XML.sub("", text), self._styles[style])
+        """Add a paragraph. Most are the same for all recipients, and copying is faster than building."""
+        if (text, style) not in self._paragraphs:
+            self._paragraphs[text, style] = self._new_paragraph(text, style)
+        copy = deepcopy(self._paragraphs[text, style])
+        self._page_settings.addprevious(copy)
 
-        paragraph = WordParagraph(self._add_block((text, style), build), self._file)
+        paragraph = WordParagraph(copy, self._file)
         if self._needs_new_page:
             paragraph.paragraph_format.page_break_before = True
             self._needs_new_page = False
         self._last_paragraph = paragraph
+        return paragraph
+
+    def _new_paragraph(self, text: str, style: str) -> CT_P:
+        paragraph = cast("CT_P", element("w:p"))
+        paragraph.style = self._style_ids[style]
+        if text := _NOT_IN_XML.sub("", text):
+            paragraph.add_r().text = text
         return paragraph
 
     def _write_with_previous(self, text: str, style: str, *, gap: bool = False) -> WordParagraph:
@@ -253,32 +249,53 @@ class _Writer:
     def _write_table(self, table: Table) -> None:
         if self._last_paragraph is not None and self._last_paragraph.text:
             self._last_paragraph.paragraph_format.space_after = Mm(2.5)
-        self._add_block(repr(table), lambda: self._build_table(table))
+
+        key = repr(table)
+        if key not in self._tables:
+            self._tables[key] = self._new_table(table)
+        self._page_settings.addprevious(deepcopy(self._tables[key]))
         self._write("", "Gap")  # without it, Word joins two tables
 
-    def _build_table(self, table: Table) -> None:
-        """Add a table to the file. A list can continue on the next page; any other table stays on one."""
+    def _new_table(self, table: Table) -> CT_Tbl:
+        """Build a table. A list can continue on the next page; any other table stays on one."""
         rows = [table.headings, *table.rows] if table.headings else table.rows
         widths = [Emu(int(TYPE_WIDTH * share)) for share in _column_shares(table, rows)]
 
-        grid = self._file.add_table(rows=0, cols=len(rows[0]), style=self._styles["Table Grid"])
+        tbl = CT_Tbl.new_tbl(rows=0, cols=len(widths), width=TYPE_WIDTH)
+        tbl.tblStyle_val = self._style_ids["Table Grid"]
+        grid = WordTable(tbl, self._file)
         grid.autofit = False
         for column, width in zip(grid.columns, widths, strict=True):
             column.width = width
 
+        blank_row = cache(partial(self._blank_row, grid, Mm(8 if table.is_list else 11)))
         for number, texts in enumerate(rows, start=1):
-            row = grid.add_row()
-            row.height = Mm(8 if table.is_list else 11)
-            keep_on_one_page(row.cells[0].paragraphs[0])
-            for cell, text in zip(row.cells, texts, strict=True):
-                cell.vertical_alignment = WD_CELL_VERTICAL_ALIGNMENT.CENTER
-                paragraph = cell.paragraphs[0]
-                paragraph.style = self._styles["Table Text"]
-                is_heading = texts is table.headings
-                paragraph.add_run(_NOT_IN_XML.sub("", text)).bold = True if is_heading else None
-                paragraph.paragraph_format.keep_with_next = (
-                    is_heading if table.is_list else number < len(rows)
-                )
+            is_heading = texts is table.headings
+            keep_with_next = is_heading if table.is_list else number < len(rows)
+            row = deepcopy(blank_row(is_heading=is_heading, keep_with_next=keep_with_next))
+            tbl.append(row)
+            for run, text in zip(list(row.iter(qn("w:r"))), texts, strict=True):
+                run.text = _NOT_IN_XML.sub("", text)
+        return tbl
+
+    def _blank_row(
+        self, grid: WordTable, height: Length, *, is_heading: bool, keep_with_next: bool
+    ) -> CT_Row:
+        """Build a formatted row for ``grid``, with an empty run in each cell. It is not added to the table."""
+        row = grid.add_row()
+        row.height = height
+        tr: CT_Row = row._tr  # noqa: SLF001 - python-docx has no public name for it
+        tr.get_or_add_trPr().insert(0, element("w:cantSplit"))
+
+        for cell in row.cells:
+            cell.vertical_alignment = WD_CELL_VERTICAL_ALIGNMENT.CENTER
+            paragraph = cell.paragraphs[0]
+            paragraph.paragraph_format.element.style = self._style_ids["Table Text"]
+            paragraph.paragraph_format.keep_with_next = keep_with_next
+            paragraph.add_run().bold = True if is_heading else None
+
+        tr.getparent().remove(tr)
+        return tr
 
     def _write_closing(self, document: Document) -> None:
         """Write the attachments, the signatures and the remark below them."""

@@ -60,12 +60,6 @@ def move_to_foot_of_page(paragraph: Paragraph) -> None:
     )
 
 
-def keep_on_one_page(cell_text: Paragraph) -> None:
-    """Keep the table row of this paragraph from being split."""
-    (row,) = cell_text.paragraph_format.element.xpath("ancestor::w:tr")
-    row.get_or_add_trPr().insert(0, element("w:cantSplit"))
-
-
 def _use_current_word(settings: BaseOxmlElement) -> None:
     """Turn off compatibility mode, and select Chinese.
 
