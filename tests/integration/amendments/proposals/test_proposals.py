@@ -9,6 +9,7 @@ import pytest_asyncio
 from deploy.demo.caller import if_match, path_of
 from services.amendments.drafts.store import proposed_annexes
 from services.amendments.proposals.store.entries import members_on
+from services.amendments.proposals.usecases.proposals import call_supported_ballots
 from shared.kernel.actor import Role, Scope, Subject
 from shared.kernel.time_limits import OFFICE_OPENING_TIME
 from tests.support.amendments.convention_changes import (
@@ -18,6 +19,7 @@ from tests.support.amendments.convention_changes import (
     single_officer_interpretation,
 )
 from tests.support.amendments.office import AmendmentsOffice, Json, a_draft, an_annex
+from tests.support.checks.statements import recorded_statements
 from tests.support.suite import ISSUER, status_and_code
 
 
@@ -61,6 +63,37 @@ async def test_the_support_of_a_member_that_leaves_no_longer_counts(
     for unit in units[3:13]:
         await office.end_membership(unit)
     assert (await office.read(other))["status"] == "notice"
+
+
+async def test_a_change_of_the_register_calls_each_proposal_by_its_own_support(
+    office: AmendmentsOffice,
+) -> None:
+    units = await office.members(21)
+    proposer = office.as_member(units[0])
+    submitted = [await office.propose(proposer, a_draft(f"art_{number}")) for number in (5, 6, 7)]
+    for supported in (submitted[0], submitted[2]):
+        await support(office, units[1], supported)
+
+    await office.end_membership(units[20])
+
+    statuses = [(await office.read(proposal))["status"] for proposal in submitted]
+    assert statuses == ["notice", "gathering", "notice"]
+
+
+async def test_a_change_of_the_register_needs_no_statements_for_each_proposal(
+    office: AmendmentsOffice,
+) -> None:
+    units = await office.members(21)
+
+    counts = []
+    for number in (5, 6):
+        await office.propose(office.as_member(units[0]), a_draft(f"art_{number}"))
+        with recorded_statements(office.database) as statements:
+            async with office.database.begin() as tx:
+                await call_supported_ballots(tx)
+        counts.append(len(statements))
+
+    assert counts[0] == counts[1]
 
 
 async def test_support_can_be_taken_back_until_the_ballot_is_called(
