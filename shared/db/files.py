@@ -110,7 +110,7 @@ class FileStore:
         }
         await tx.add(self.documents, row)
         await write_file(tx, self.chunks, document_id, upload.file)
-        return await self.get(tx, document_id)
+        return StoredFile(document_id, title, upload.size, upload.sha256, uploaded_at=tx.now)
 
     async def all(self, db: Reader, **owner: str) -> list[StoredFile]:
         """Return the metadata of the files that match the ``owner`` columns, oldest first."""

@@ -50,6 +50,8 @@ async def submit_reply(
         build_reply, notice.questions or (), given, files, tx.now, by_office=unit is not None
     )
     await replies.save_reply(tx, notice_id, notice.member_id, reply)
+    used_ids = {file.id for file in reply.files}
+    await replies.delete_files(tx, [file for file in uploaded if file.id not in used_ids])
 
     if reply.by_office:
         receipt.acknowledge_for_member(subject_of(actor), tx.now)
