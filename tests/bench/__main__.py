@@ -36,6 +36,7 @@ GOALS: Mapping[str, str] = {
     "votes_http": "votes_http:measure",
     "recount": "recount:measure",
     "big_list": "big_list:measure",
+    "importing": "importing:measure",
     "large_bodies": "large_bodies:measure",
 }
 """All benchmarks ("goals") by name. To add one, write a module with a function ``measure`` and list it here.

@@ -1,4 +1,4 @@
-"""Measures some pages on data that is built only once: ``python -m tests.bench.growth FOLDER [PATTERN]``."""
+"""Measures some pages or writes on data that is built only once: ``python -m tests.bench.growth FOLDER [PATTERN]``."""
 
 import argparse
 import json
@@ -12,10 +12,19 @@ from deploy.service_definitions import services
 from shared import logs
 from shared.db.migration_runner import upgrade
 from tests.bench.growth.data import build
-from tests.bench.growth.meter import ROLES
+from tests.bench.growth.meter import ROLES, Meter
 from tests.bench.growth.pages import all_pages
-from tests.bench.growth.run import MEMBERS, SCALES, Data, comparing, named_costs, named_table
-from tests.bench.growth.tables import summary, table
+from tests.bench.growth.run import (
+    MEMBERS,
+    SCALES,
+    WITH_EVENTS,
+    Data,
+    comparing,
+    named_costs,
+    named_table,
+)
+from tests.bench.growth.tables import summary, table, write_summary
+from tests.bench.growth.write_costs import compare_writes
 
 
 def main() -> None:
@@ -27,12 +36,21 @@ def main() -> None:
         help="a regular expression that selects pages; default: the named pages",
     )
     parser.add_argument("--role", choices=ROLES, action="append")
+    parser.add_argument(
+        "--writes",
+        action="store_true",
+        help="select writes by name, and make them in a copy of the data",
+    )
     parser.add_argument("--trace", action="store_true", help="print statements and API calls")
     options = parser.parse_args()
     logs.configure(json=False, level="ERROR")
     with EmbeddedPostgres(options.folder.absolute() / "postgres", durable=False) as postgres:
         data = [_load_or_build(postgres, options.folder, scale) for scale in SCALES]
-        uvloop.run(_measure(data, options))
+        if options.writes:
+            copies = [_copy_of(postgres, *pair) for pair in zip(data, SCALES, strict=True)]
+            uvloop.run(_measure_writes(copies, options))
+        else:
+            uvloop.run(_measure(data, options))
 
 
 def _load_or_build(postgres: EmbeddedPostgres, folder: Path, scale: int) -> Data:
@@ -50,6 +68,32 @@ def _load_or_build(postgres: EmbeddedPostgres, folder: Path, scale: int) -> Data
     return Data(urls, json.loads(file.read_text()))
 
 
+def _copy_of(postgres: EmbeddedPostgres, data: Data, scale: int) -> Data:
+    urls = {}
+    for service in data.urls:
+        original = f"{service}_{scale}"
+        copy = f"{original}_copy"
+        postgres.drop_databases([copy])
+        postgres.create_database(copy, owner=service, template=original)
+        urls[service] = postgres.url(copy, service)
+    return Data(urls, data.samples)
+
+
+async def _measure_writes(data: list[Data], options: argparse.Namespace) -> None:
+    async with comparing(data, WITH_EVENTS) as comparison:
+        async for row in compare_writes(comparison, options.pattern or ""):
+            if options.trace:
+                print(row.page, row.role)
+                _print_trace(comparison.large)
+        print(*write_summary(comparison), sep="\n\n")
+
+
+def _print_trace(meter: Meter) -> None:
+    for ms, step in meter.trace:
+        print(f"{ms:7.1f} ms  {' '.join(step.split())}")
+    print()
+
+
 async def _measure(data: list[Data], options: argparse.Namespace) -> None:
     async with comparing(data) as comparison:
         if options.pattern is None:
@@ -58,8 +102,8 @@ async def _measure(data: list[Data], options: argparse.Namespace) -> None:
         for page in all_pages(comparison.usual.installation.apps):
             if re.search(options.pattern, str(page)):
                 await comparison.add(page, options.role or ROLES)
-                for ms, step in comparison.large.trace if options.trace else ():
-                    print(f"{ms:7.1f} ms  {' '.join(step.split())}")
+                if options.trace:
+                    _print_trace(comparison.large)
         print(table(comparison.rows), *summary(comparison), sep="\n\n")
 
 

@@ -8,7 +8,7 @@ from tests.support.scenario import summary_import_body
 from tests.support.scenarios.proposals import NOTICE_DAYS, VOTING_DAYS
 
 
-def _proposal(version: int, article: int, number: int = 0) -> Record:
+def proposal_body(version: int, article: int, number: int = 0) -> Record:
     texts = {"zh": f"第{number}种写法。", "en": "Another wording."}
     return {
         "base_version": version,
@@ -36,10 +36,10 @@ async def amend(office: GrowthClients) -> None:
     secretary, members = office.secretary, len(office.units)
     body = await summary_import_body(secretary)
     await secretary.post("/v1/convention/imports", body, expect=201)
-    adopted = await _hold_ballot(office, _proposal(1, 5), range(members))
+    adopted = await _hold_ballot(office, proposal_body(1, 5), range(members))
     await office.advance(VOTING_DAYS)
     await do(secretary, adopted, "promulgation", {})
-    is_open = await _hold_ballot(office, _proposal(2, 6), range(1, members, 5))
+    is_open = await _hold_ballot(office, proposal_body(2, 6), range(1, members, 5))
     office.sample(is_open, adopted, "/convention/articles/5")
 
 
@@ -47,11 +47,11 @@ async def propose(office: GrowthClients) -> None:
     """Add proposals that gather support, one of them with many supporters, and drafts and interpretations."""
 
     async def gather(number: int) -> Record:
-        return await _propose(office.member(office.other(number)), _proposal(2, 8, number))
+        return await _propose(office.member(office.other(number)), proposal_body(2, 8, number))
 
     async def draft(number: int) -> Record:
         author = office.member(0) if number == 0 else office.secretary
-        return await author.post("/v1/proposal-drafts", _proposal(2, 9, number), expect=201)
+        return await author.post("/v1/proposal-drafts", proposal_body(2, 9, number), expect=201)
 
     async def interpret(_: int) -> Record:
         return await office.secretary.post("/v1/interpretations", INTERPRETATION, expect=201)
@@ -64,7 +64,7 @@ async def propose(office: GrowthClients) -> None:
     interpretation, *_ = await office.repeat(1, interpret)
     office.sample(gathering, interpretation, *(await office.repeat(2, draft))[:2])
     article = (await office.public.get("/v1/convention/articles/7"))["provisions"][0]
-    misprint = _proposal(2, 7)
+    misprint = proposal_body(2, 7)
     misprint["changes"][0]["texts"] = {"zh": f"{article['texts']['zh']}。"}
     colleague = office.officer(Role.SECRETARY, 2)
     correction = await colleague.post("/v1/proposal-drafts", misprint, expect=201)

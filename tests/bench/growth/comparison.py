@@ -12,6 +12,11 @@ from tests.bench.growth.pages import LANGUAGE, Page
 CPU_FACTOR, CPU_MS = 2, 15
 """A page is flagged if its CPU time grows twice as much as its response, and by at least 15 ms."""
 
+ITEM_FACTOR = 1.3
+"""A write, or one item of a download, is flagged if it costs more than this many times as much."""
+
+STALL_MS = 500
+
 STATEMENT_FACTOR, STATEMENTS = 1.2, 4
 UNPAGED_FACTOR, UNPAGED_BYTES = 4, 150_000
 SLOW_MS = 1000
@@ -20,12 +25,13 @@ ATTEMPTS = 3
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """The cost of a page for a role, with the usual data and with ten times as much."""
+    """The cost of a page for a role, or of a write, with the usual data and with ten times as much."""
 
     page: str
     role: str
     usual: Cost
     large: Cost
+    is_download: bool = False
 
     @property
     def shows(self) -> float:
@@ -33,10 +39,20 @@ class Row:
         return max(1, self.large.size / max(1, self.usual.size))
 
     @property
+    def item_growth(self) -> float:
+        """How many times as much CPU time a write, or a byte of a response, takes with the large data."""
+        return self.large.cpu_ms / self.usual.cpu_ms / self.shows
+
+    @property
+    def stalls(self) -> bool:
+        return self.large.stall_ms > STALL_MS
+
+    @property
     def grows(self) -> bool:
         """True if the CPU time or the number of statements grows clearly faster than the response."""
         usual, large = self.usual, self.large
-        in_time = large.cpu_ms > max(usual.cpu_ms * self.shows * CPU_FACTOR, usual.cpu_ms + CPU_MS)
+        factor = ITEM_FACTOR if self.is_download else CPU_FACTOR
+        in_time = self.item_growth > factor and large.cpu_ms > usual.cpu_ms + CPU_MS
         allowed = usual.statements * self.shows * STATEMENT_FACTOR
         return in_time or large.statements > max(allowed, usual.statements + STATEMENTS)
 
@@ -48,11 +64,12 @@ class Row:
 
 @dataclass
 class Comparison:
-    """The rows, the pages that no role could open with the reason, and the requests that failed."""
+    """The rows of pages and of writes, the pages that no role could open with the reason, and the requests that failed."""
 
     usual: Meter
     large: Meter
     rows: list[Row] = field(default_factory=list)
+    writes: list[Row] = field(default_factory=list)
     unopened: dict[str, str] = field(default_factory=dict)
     failed: list[str] = field(default_factory=list)
     _hidden: set[tuple[str, int | None]] = field(default_factory=set)
@@ -67,7 +84,7 @@ class Comparison:
             for position, address in page.addresses(self.usual.samples).items():
                 if page.route.startswith(LANGUAGE) and (role, position) in self._hidden:
                     continue
-                response, cost = await self.usual.open(address, role)
+                response, cost = await self.usual.open(address, role, page.accept)
                 statuses.add(response.status_code)
                 self._note(page, role, position, response)
                 if response.is_success:
@@ -94,13 +111,18 @@ class Comparison:
         large: list[Cost] = []
         for _ in range(ATTEMPTS):
             for meter, costs in ((self.usual, usual), (self.large, large)):
-                response, cost = await meter.open(page.addresses(meter.samples)[position], role)
+                address = page.addresses(meter.samples)[position]
+                response, cost = await meter.open(address, role, page.accept)
+                if page.accept and response.is_client_error and "table_too_long" in response.text:
+                    self.unopened[str(page)] = "the large list is too long for a spreadsheet"
+                    return
                 if not response.is_success:
                     self.failed.append(f"{page} as {role}: {response.status_code}")
                     return
                 costs.append(cost)
-            row = Row(str(page), role, Cost.least(usual), Cost.least(large))
-            if not row.grows or row.large.cpu_ms > SLOW_MS:
+            is_download = bool(page.accept) or "content-disposition" in response.headers
+            row = Row(str(page), role, Cost.least(usual), Cost.least(large), is_download)
+            if not (row.grows or row.stalls) or row.large.cpu_ms > SLOW_MS:
                 break
         self.rows.append(row)
 

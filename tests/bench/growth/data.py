@@ -46,6 +46,7 @@ async def build(
         await office.pause_emails()
         for step in (*(history if has_history else ()), notices.send_circulars):
             await step(office)
+        await members.revoke_mandates(office)
         await office.settle()
         await office.vacuum()
     return office.samples

@@ -1,6 +1,6 @@
 """A small server in the benchmark's own process: the four services and the portal, without admission control."""
 
-from collections.abc import AsyncIterator, Collection, Mapping, Sequence
+from collections.abc import AsyncIterator, Callable, Collection, Mapping, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass, replace
 
@@ -12,7 +12,7 @@ from starlette.types import Receive, Scope, Send
 from deploy.issuer import DevelopmentIssuer
 from deploy.sign_in_provider import create_sign_in
 from deploy.whole.host import ServiceDispatcher
-from deploy.whole.transport import InProcessTransport
+from deploy.whole.transport import InProcessClient
 from services.amendments.service import amendments
 from services.amendments.settings import AmendmentsSettings
 from services.cases.service import cases
@@ -60,11 +60,11 @@ SUITE = SuiteSettings(
 
 @dataclass(frozen=True, slots=True)
 class Installation:
-    """The running services. ``http`` is a visitor's client, and ``api`` is the portal's client."""
+    """The running services. ``http`` is a visitor's client. ``observers`` see each of the portal's calls to the API."""
 
     apps: Sequence[FastAPI]
     http: httpx.AsyncClient
-    api: httpx.AsyncClient
+    observers: list[Callable[[Scope], None]]
 
     @property
     def databases(self) -> dict[str, Database]:
@@ -76,8 +76,14 @@ async def running(
     urls: Mapping[str, str], parts: Collection[ServicePart]
 ) -> AsyncIterator[Installation]:
     """Run ``parts`` of each service on the migrated databases at ``urls`` until the block ends."""
+    observers: list[Callable[[Scope], None]] = []
 
     async def handle(scope: Scope, receive: Receive, send: Send) -> None:
+        await host(scope, receive, send)
+
+    async def handle_for_portal(scope: Scope, receive: Receive, send: Send) -> None:
+        for observe in observers:
+            observe(scope)
         await host(scope, receive, send)
 
     async with AsyncExitStack() as stack:
@@ -87,14 +93,14 @@ async def running(
         for app in apps:
             await stack.enter_async_context(app.router.lifespan_context(app))
         options = {"base_url": URL, "headers": {"Accept-Encoding": "identity"}}
-        api = httpx.AsyncClient(transport=InProcessTransport(handle), **options)
+        api = InProcessClient(handle_for_portal, URL)
         http = httpx.AsyncClient(
             transport=httpx.ASGITransport(handle, raise_app_exceptions=False), **options
         )
         sign_in = create_sign_in(SUITE, api, api, is_own=True)
         site = Site(api, URL, SUITE.organ_zone, sign_in, signs_in_by_mail=True)
         host = ServiceDispatcher(apps, portal_routes(site))
-        yield Installation(apps, http, api)
+        yield Installation(apps, http, observers)
 
 
 def _services(urls: Mapping[str, str], smtp_url: str) -> list[Service]:

@@ -15,16 +15,28 @@ from tests.support.requests.world import a_mandate, application_fields
 EVIDENCE = {"evidence": "来函"}
 
 
-async def import_members(office: GrowthClients, count: int) -> None:
-    """Import the members. Each gets a legal representative, and a tenth have no e-mail address."""
-
+async def wait_for_officers(office: GrowthClients) -> None:
     async def has_officers() -> bool:
         return (await office.registrar.request("GET", "/v1/officers/self")).is_success
 
     await eventually(has_officers)
     await office.settle()
-    file = re.sub(rb"liaison\d{3}5@[^,]+", b"", invented_member_list(count))
-    office.sample(await _import(office, file, "with_extras=true"))
+
+
+def member_list(count: int) -> bytes:
+    """Return a list in which a tenth of the members have no e-mail address."""
+    return re.sub(rb"liaison\d{3}5@[^,]+", b"", invented_member_list(count))
+
+
+async def import_members(office: GrowthClients, count: int) -> None:
+    """Import the members. Each gets a legal representative.
+
+    The first import has one member, so that the first bulletin lists all the others.
+    """
+    await wait_for_officers(office)
+    header, first, *others = member_list(count).splitlines(keepends=True)
+    await import_list(office, header + first, "with_extras=true")
+    office.sample(await import_list(office, b"".join([header, *others]), "with_extras=true"))
     office.units = [member["id"] for member in await office.public.list_all("/v1/members")]
     own = office.units[0]
     office.sample(*(f"/{kind}/{own}" for kind in ("members", "votes", "clearances")))
@@ -35,7 +47,7 @@ async def import_members(office: GrowthClients, count: int) -> None:
     await office.settle()
 
 
-async def _import(office: GrowthClients, file: bytes, query: str) -> Record:
+async def import_list(office: GrowthClients, file: bytes, query: str) -> Record:
     job = await office.registrar.post(f"/v1/imports?{query}", content=file, headers=CSV, expect=202)
 
     async def finished() -> Record:
@@ -113,7 +125,9 @@ async def keep_the_register(office: GrowthClients) -> None:
         code = await do(registrar, corrected, "claim-code", {"reasons": "法定代表人变更。"}, 201)
         person = {"person_email": f"person@unit{number}.example"}
         deletion = await registrar.post("/v1/deletion-requests", person, expect=201)
-        checked = await _import(office, invented_member_list(5, number), "dry_run=true&ask=true")
+        checked = await import_list(
+            office, invented_member_list(5, number), "dry_run=true&ask=true"
+        )
     (ending,) = (await registrar.get("/v1/endings?limit=1"))["items"]
     officer = await office.officer(Role.CASE_OFFICER).get("/v1/officers/self")
     office.sample(corrected, ending, deletion, checked, officer, f"/workloads/{officer['id']}")
@@ -124,3 +138,15 @@ async def ask_to_invite_all(office: GrowthClients) -> None:
     """Leave a request to invite all members by e-mail waiting for approval."""
     inviting = office.officer(Role.REGISTRAR, 2)
     office.sample(await inviting.post("/v1/member-access/invitations", {}, expect=202))
+
+
+async def revoke_mandates(office: GrowthClients) -> None:
+    """Revoke the representatives of the last tenth of the members, so that an inspection asks them by post."""
+
+    async def revoke(index: int) -> None:
+        path = f"/v1/members/{office.units[index]}/representatives"
+        for mandate in (await office.registrar.get(path))["items"]:
+            for number in (1, 2):
+                await do(office.officer(Role.REGISTRAR, number), mandate, "revocation", EVIDENCE)
+
+    await each(range(len(office.units) * 9 // 10, len(office.units)), revoke)

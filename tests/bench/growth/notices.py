@@ -1,6 +1,7 @@
 """Builds the data of the notifications service."""
 
 from collections.abc import Callable
+from functools import partial
 from typing import Any
 
 from deploy.demo.caller import path_of
@@ -74,10 +75,7 @@ async def send_circulars(office: GrowthClients) -> None:
         for one in (last, first)
     ]
     replying = [index for index in range(len(office.units)) if index % 3]
-    await each(
-        replying,
-        lambda n: office.member(n).put(f"/v1/inbox/{notice}/reply", {"answers": REPLIES[n % 3]}),
-    )
+    await each(replying, partial(_reply, office, notice))
     upload = await office.member(0).post(
         f"/v1/inbox/{notice}/reply/files?title=a.pdf", content=b"%PDF-1.7", expect=201
     )
@@ -88,6 +86,18 @@ async def send_circulars(office: GrowthClients) -> None:
     office.sample(*(f"/{kind}/{id}" for id in (notice, plain) for kind in ("notices", "inbox")))
     office.sample(f"/notices/{notice}/replies/{office.units[replying[-1]]}")
     office.sample(await do(office.officer(Role.SECRETARY, 2), mistaken, "blocking", WHY, 202))
+
+
+async def _reply(office: GrowthClients, notice: str, index: int) -> None:
+    """Send a member's reply to the invitation. Every other one has a file."""
+    member = office.member(index)
+    path = f"/v1/inbox/{notice}/reply"
+
+    first, *others = REPLIES[index % len(REPLIES)]
+    if index % 2:
+        file = await member.post(f"{path}/files?title=a.pdf", content=b"%PDF-1.7", expect=201)
+        first = {**first, "盖章件": file["id"]}
+    await member.put(path, {"answers": [first, *others]})
 
 
 async def petition(office: GrowthClients) -> None:

@@ -49,14 +49,21 @@ class GrowthClients:
         self.units: list[str] = []
         self.samples: list[str] = []
         self.public = Caller(installation.http)
-        self.secretary = self.officer(Role.SECRETARY)
-        self.registrar = self.officer(Role.REGISTRAR)
         self._clock = TestClock(
             [
                 ClockedService(service_state(app).service, service_state(app).database)
                 for app in installation.apps
             ]
         )
+
+    # Each use gets a new token, because building the data can outlast one.
+    @property
+    def secretary(self) -> Caller:
+        return self.officer(Role.SECRETARY)
+
+    @property
+    def registrar(self) -> Caller:
+        return self.officer(Role.REGISTRAR)
 
     def person(self, sub: str, *roles: Role, member: str | None = None) -> Caller:
         return Caller(self._installation.http, ISSUER.token(sub=sub, roles=roles), member)
@@ -66,7 +73,10 @@ class GrowthClients:
 
     def member(self, index: int) -> Caller:
         """Return an API client for the legal representative of the member ``units[index]``."""
-        return self.person(f"dev:{self.units[index]}", member=self.units[index])
+        return self.representative(self.units[index])
+
+    def representative(self, member_id: str) -> Caller:
+        return self.person(f"dev:{member_id}", member=member_id)
 
     def other(self, number: int) -> int:
         """Return the position of a member for the ``number``-th record, which is never the first member."""

@@ -10,6 +10,7 @@ from fastapi import FastAPI
 from services.portal.app import routers
 from services.portal.views.downloads.columns import SHEETS
 from services.portal.web.manual import chapters
+from shared.http.responses.spreadsheet import XLSX
 from tests.support.pages.portal_routes import all_addresses
 
 Json = Mapping[str, Any]
@@ -31,13 +32,17 @@ REQUIRED = {
 
 @dataclass(frozen=True, slots=True)
 class Page:
-    """A route, such as ``/zh/circulars/{id}``, with a query string."""
+    """A route, such as ``/zh/circulars/{id}``, with a query string, and a media type other than JSON."""
 
     route: str
     query: str = ""
+    accept: str = ""
 
     def __str__(self) -> str:
-        return f"{self.route}?{self.query}".rstrip("?")
+        address = f"{self.route}?{self.query}".rstrip("?")
+        if not self.accept:
+            return address
+        return f"{address} as {'xlsx' if self.accept == XLSX else self.accept}"
 
     def addresses(self, samples: Sequence[str]) -> dict[int | None, str]:
         """Return the address for each sample that fits the route, by its position. A route without placeholders has
@@ -64,9 +69,11 @@ def all_pages(apps: Sequence[FastAPI]) -> list[Page]:
         for app in apps
         for route, methods in app.openapi()["paths"].items()
         if "get" in methods
-        for page in _with_filters(route, methods["get"].get("parameters", ()), app.openapi())
+        for page in _variants(route, methods["get"], app.openapi())
     ]
-    return sorted([*_portal_pages(), *operations], key=lambda page: (page.route, page.query))
+    return sorted(
+        [*_portal_pages(), *operations], key=lambda page: (page.route, page.query, page.accept)
+    )
 
 
 def _portal_pages() -> Iterator[Page]:
@@ -82,10 +89,16 @@ def _portal_pages() -> Iterator[Page]:
     yield Page(LANGUAGE + max(chapters("zh"), key=len))
 
 
-def _with_filters(route: str, parameters: Sequence[Json], document: Json) -> Iterator[Page]:
-    """Yield the operation without filters, and with each filter that is a flag, a choice, a search or a member."""
+def _variants(route: str, operation: Json, document: Json) -> Iterator[Page]:
+    """Yield the operation in each media type, and with each filter that is a flag, a choice, a search or a member."""
+    parameters = operation.get("parameters", ())
     names = [one["name"] for one in parameters if one["in"] == "query" and one.get("required")]
-    yield Page(route, "&".join(f"{name}={REQUIRED.get(name, '{member}')}" for name in names))
+    required = "&".join(f"{name}={REQUIRED.get(name, '{member}')}" for name in names)
+    yield Page(route, required)
+
+    _default, *formats = operation["responses"].get("200", {}).get("content") or [None]
+    yield from (Page(route, required, media_type) for media_type in formats)
+
     for one in parameters:
         if one["in"] == "query" and not one.get("required"):
             for value in _values(one, document):

@@ -1,8 +1,8 @@
-"""Builds both associations, and measures the pages that people wait for and then all the others."""
+"""Builds both associations, and measures the pages that people wait for, then all the others, and then the writes."""
 
 import gc
 import sys
-from collections.abc import AsyncIterator, Mapping, Sequence
+from collections.abc import AsyncIterator, Collection, Mapping, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import asdict, dataclass
 
@@ -14,13 +14,15 @@ from tests.bench.growth.data import build
 from tests.bench.growth.installation import running
 from tests.bench.growth.meter import ROLES, Cost, Meter, postmaster_of
 from tests.bench.growth.pages import Page, all_pages
-from tests.bench.growth.tables import summary
+from tests.bench.growth.tables import summary, write_summary
+from tests.bench.growth.write_costs import compare_writes
 from tests.bench.report import aligned, figure
 from tests.bench.servers import Servers
 
 MEMBERS = size(300, 6)
 SCALES = (1, 10)
 REPETITIONS = size(5, 1)
+WITH_EVENTS = (ServicePart.API, ServicePart.RELAY, ServicePart.CONSUMER)
 WORKBOOK = "the register as a workbook"
 NAMED = (
     (WORKBOOK, "public", "/zh/sheets/members.xlsx"),
@@ -43,8 +45,8 @@ class Data:
 
 
 async def measure(servers: Servers) -> Measured:
-    """Build the data and open all pages. With ``--briefly``, compare the named pages of a tiny association with
-    themselves.
+    """Build the data, open all pages and make all writes. With ``--briefly``, only compare the named pages of a tiny
+    association with themselves.
     """
     is_brief, built = BRIEFLY in sys.argv, []
     for scale in SCALES[:1] if is_brief else SCALES:
@@ -57,25 +59,31 @@ async def measure(servers: Servers) -> Measured:
         pages = all_pages(comparison.usual.installation.apps)
         for page in [page for page in pages if page.route == "/v1/me"] if is_brief else pages:
             await comparison.add(page)
+    async with comparing(built, WITH_EVENTS) as writing:
+        writes = [] if is_brief else [row async for row in compare_writes(writing)]
+
     values = {
         "named": {name: asdict(cost) for name, cost in named.items()},
         "rows": [{**asdict(row), "grows": row.grows} for row in comparison.rows],
+        "writes": [asdict(row) for row in writes],
         "unopened": comparison.unopened,
     }
-    text = "\n\n".join([*summary(comparison), named_table(named)])
+    text = "\n\n".join([*summary(comparison), named_table(named), *write_summary(writing)])
     return Measured(
-        counts=[Count("requests that failed", 0, len(comparison.failed))],
+        counts=[Count("requests that failed", 0, len(comparison.failed) + len(writing.failed))],
         report=Report(text, values),
     )
 
 
 @asynccontextmanager
-async def comparing(data: Sequence[Data]) -> AsyncIterator[Comparison]:
-    """Serve the first and the last of ``data`` without background work, which would be counted too."""
+async def comparing(
+    data: Sequence[Data], parts: Collection[ServicePart] = (ServicePart.API,)
+) -> AsyncIterator[Comparison]:
+    """Serve the first and the last of ``data``, by default without background work, which would be counted too."""
     async with AsyncExitStack() as stack:
         meters = []
         for one in data:
-            installation = await stack.enter_async_context(running(one.urls, {ServicePart.API}))
+            installation = await stack.enter_async_context(running(one.urls, parts))
             meters.append(Meter(installation, one.samples, await postmaster_of(installation)))
         gc.collect()
         gc.freeze()  # as ``gongyue serve`` does
