@@ -130,7 +130,20 @@ def test_the_paragraphs_and_tables_that_copies_share_are_built_once():
 
     calls = Stats(profile).get_stats_profile().func_profiles
     assert calls["add_row"].ncalls == "1"
-    assert calls["add_paragraph"].ncalls == "3", "the title, the text and the gap after the table"
+    assert calls["_new_paragraph"].ncalls == "3", "the title, the text and the gap after the table"
+
+
+def test_the_rows_of_a_list_are_copied_instead_of_built() -> None:
+    members = Table(
+        [(str(number), "甲公司") for number in range(50)], ("序号", "单位"), is_list=True
+    )
+    bulletin = Paper(Document("公告", date(2027, 1, 4), [members]))
+
+    with Profile() as profile:
+        word_file([bulletin], "zh")
+
+    calls = Stats(profile).get_stats_profile().func_profiles
+    assert calls["add_row"].ncalls == "2", "the headings, and a blank row"
 
 
 def test_a_word_file_has_a4_pages_with_numbers_and_names_no_author():
