@@ -12,11 +12,9 @@ from shared.settings import OWN_ISSUER
 TIMEOUT_SECONDS = 600
 
 
-async def advance_embedded(days: int, data: Path) -> str:
+async def advance_embedded(days: int, data: Path, key_file: Path) -> str:
     """Advance the test clock of the ``gongyue up`` process that uses ``data``, and return the new time."""
-    issuer = DevelopmentIssuer(
-        data / "keys" / "issuer.json", issuer=OWN_ISSUER, environment="development"
-    )
+    issuer = DevelopmentIssuer(key_file, issuer=OWN_ISSUER, environment="development")
     url = (data / "url").read_text()
     async with httpx.AsyncClient(base_url=url, timeout=TIMEOUT_SECONDS, trust_env=False) as http:
         operator = Caller(http, issuer.token(sub="dev:operator", roles=[Role.OPERATOR]))
