@@ -10,10 +10,14 @@ from typing import Annotated
 from pydantic import AwareDatetime, BaseModel, Field
 
 from shared.db.transaction import Transaction
+from shared.kernel.actor import Subject
 from shared.kernel.text import Text
 
 REASON = "恢复备份后重新执行 (repeated after a restore)"
 """Stands in for the original reason, which may contain personal data and so is not listed."""
+
+RESTORE = Subject("gongyue", "restore")
+"""Stands in for the person who made the removal."""
 
 RecordId = Annotated[str, Field(pattern=r"^[a-z]{3}_[0-9a-f]{32}$")]
 

@@ -16,12 +16,12 @@ from services.membership.register.store import members
 from services.membership.register.usecases import lock_register
 from services.membership.removals import store
 from shared.db.transaction import Transaction
-from shared.kernel.actor import Actor, Issuer, Role, Subject
+from shared.kernel.actor import Actor, Issuer, Role
 from shared.kernel.officer import Officer, RolesByAddress
 from shared.kernel.text import Text
-from shared.stores.removals import Removal, RemovalKind, Repeated
+from shared.stores.removals import RESTORE, Removal, RemovalKind, Repeated
 
-OPERATOR = Actor(Subject("gongyue", "restore"), frozenset({Role.OPERATOR}))
+OPERATOR = Actor(RESTORE, frozenset({Role.OPERATOR}))
 
 NO_OFFICER_LEFT = Text(
     "已没有工作人员。请在 GONGYUE_OFFICERS 中添加一个邮箱，或更改其中某人的职务，然后启动服务。"

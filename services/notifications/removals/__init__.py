@@ -1,1 +1,1 @@
-"""Blocked texts and files, and stopped webhooks, which a restore must not bring back."""
+"""Blocked texts and files, petitions entered in error and stopped webhooks, which a restore must not bring back."""

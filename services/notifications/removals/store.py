@@ -17,6 +17,10 @@ BLOCKED_FILES = """
     WHERE block ->> 'document_id' IS NOT NULL
 """
 
+PETITIONS_IN_ERROR = (
+    "SELECT id, updated_at AS at, title AS label FROM petitions WHERE status = 'in_error'"
+)
+
 STOPPED_WEBHOOKS = """
     SELECT id, stopped_at AS at, id AS label FROM webhook_endpoints
     WHERE status = 'disabled' AND stopped_at IS NOT NULL

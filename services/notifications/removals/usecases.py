@@ -1,4 +1,4 @@
-"""Blocks texts and files, and stops webhooks, again after a restore.
+"""Blocks texts and files, hides petitions, and stops webhooks, again after a restore.
 
 Each issued edition of a circular has its own line in the removal list, so a block extends only to unissued ones.
 """
@@ -12,10 +12,12 @@ from services.notifications.circulars.store.blocking import lock_editions
 from services.notifications.circulars.usecases.blocking import erase_copies, erase_texts
 from services.notifications.endpoints import store as endpoints
 from services.notifications.endpoints.domain.endpoint import LISTENING
+from services.notifications.petitions.domain import PetitionStatus, PetitionStep, StepKind
+from services.notifications.petitions.store import lock_petitions, save_petitions
 from services.notifications.removals import store
 from shared.db.transaction import Transaction
 from shared.kernel.text import Text
-from shared.stores.removals import REASON, Removal, RemovalKind, Repeated
+from shared.stores.removals import REASON, RESTORE, Removal, RemovalKind, Repeated
 
 
 async def block_texts(tx: Transaction, listed: Sequence[Removal]) -> Repeated:
@@ -62,6 +64,21 @@ async def block_files(tx: Transaction, listed: Sequence[Removal]) -> Repeated:
     return Repeated([removal for removal in listed if removal.id in circular_ids])
 
 
+async def mark_petitions(tx: Transaction, listed: Sequence[Removal]) -> Repeated:
+    """Mark each listed petition as entered in error. It may be another member's request."""
+    locked = await lock_petitions(tx, [removal.id for removal in listed])
+    mark = PetitionStep(kind=StepKind.ERROR_MARK, at=tx.now, by=RESTORE, text=REASON)
+
+    marked = []
+    for removal in listed:
+        petition = locked.get(removal.id)
+        if petition and petition.status is not PetitionStatus.IN_ERROR:
+            petition.add_step(mark)
+            await save_petitions(tx, petition)
+            marked.append(removal)
+    return Repeated(marked)
+
+
 async def stop_webhooks(tx: Transaction, listed: Sequence[Removal]) -> Repeated:
     """Stop each listed endpoint, unless it was enabled again before the backup."""
     locked = await endpoints.lock_endpoints(tx, {removal.id for removal in listed})
@@ -88,6 +105,12 @@ REMOVAL_KINDS = (
         title=Text("已撤回的通知附件", "Withdrawn attachments of circulars"),
         query=store.BLOCKED_FILES,
         repeat=block_files,
+    ),
+    RemovalKind(
+        name="petition",
+        title=Text("误登记的意见和咨询", "Requests that were entered in error"),
+        query=store.PETITIONS_IN_ERROR,
+        repeat=mark_petitions,
     ),
     RemovalKind(
         name="webhook",

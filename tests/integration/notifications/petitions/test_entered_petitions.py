@@ -8,12 +8,14 @@ import pytest_asyncio
 
 from deploy.demo.caller import path_of
 from services.notifications.overview.store import units_with_open_petitions
+from services.notifications.removals.usecases import REMOVAL_KINDS
 from shared.contracts.base import envelope
 from shared.contracts.membership import Ending
 from shared.contracts.notifications import PetitionEntered, PetitionMarkedInError
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
 from shared.stores.personal_data.finding import OPEN_AFTER_LAST_STEP
+from shared.stores.removals import Removal
 from tests.support.messaging.event_pipeline import consume_events
 from tests.support.notifications.office import NotificationsOffice
 
@@ -175,6 +177,44 @@ async def test_a_marked_petition_does_not_retain_the_members_address(
 
     async with office.database.begin() as tx:
         assert await units_with_open_petitions(tx) == []
+
+
+async def test_only_a_marked_petition_is_in_the_removal_list(
+    office: NotificationsOffice, unit: str, entered: Json
+) -> None:
+    await enter(office, unit)
+    await mark(office, entered)
+
+    async with office.database.read() as db:
+        listed = [row.id for kind in REMOVAL_KINDS for row in await db.rows(kind.query)]
+
+    assert listed == [entered["id"]]
+
+
+async def repeat_mark(office: NotificationsOffice, petition_id: str) -> list[str]:
+    """Repeat a listed mark as a restore does, and return the ids that lacked it."""
+    (kind,) = (kind for kind in REMOVAL_KINDS if kind.name == "petition")
+    async with office.database.begin() as tx:
+        repeated = await kind.repeat(tx, [Removal(kind=kind.name, id=petition_id, at=tx.now)])
+    return [removal.id for removal in repeated.removals]
+
+
+async def test_a_restore_hides_the_petition_again_without_a_notice(
+    office: NotificationsOffice, unit: str, entered: Json
+) -> None:
+    assert await repeat_mark(office, entered["id"]) == [entered["id"]]
+
+    assert (await office.as_member(unit).get(path_of(entered)))["text"] == ""
+    assert await office.notices_of_kind(unit, PetitionMarkedInError.type) == []
+
+
+async def test_a_restore_skips_a_petition_that_is_marked_or_newer_than_the_backup(
+    office: NotificationsOffice, entered: Json
+) -> None:
+    await mark(office, entered)
+
+    assert await repeat_mark(office, entered["id"]) == []
+    assert await repeat_mark(office, new_id("pet")) == []
 
 
 async def test_the_statistics_count_each_request_once_and_none_in_error(
