@@ -14,6 +14,7 @@ from services.portal.client.root import Client
 from services.portal.views.circulars.corrections import read_due_date
 from services.portal.views.circulars.drafting import back_to, render_file_form
 from services.portal.views.circulars.follow_up import PAGE_SIZE, read_follow_up
+from services.portal.views.circulars.forwarding import with_originals
 from services.portal.views.circulars.inbox import first_reply_form
 from services.portal.views.circulars.labels import CATEGORIES, split_category
 from services.portal.views.circulars.reading import mark_as_opened
@@ -201,8 +202,9 @@ async def circular_page(
         form = await first_reply_form(page, context["message"])
         return await page.render("circulars/received.html", form=form, **context)
 
-    accounts = [circular.ordered_by, *(forwarding.by for forwarding in circular.forwardings)]
-    officers = await page.officer_names(filter(None, accounts))
+    editions = await with_originals(page.api, circular) if circular.status == "issued" else []
+    recorded_by = [forwarding.by for edition in editions for forwarding in edition.forwardings]
+    officers = await page.officer_names(filter(None, [circular.ordered_by, *recorded_by]))
     context |= {"actions": ACTIONS, "sender": officers.get(circular.ordered_by or "")}
     if circular.status != "issued":
         is_copy = circular.corrects and circular.version == 1
@@ -226,6 +228,7 @@ async def circular_page(
         notice=notice,
         follow_up=follow_up,
         refused=refused,
+        editions=editions,
         officers=officers,
         needs_letters=bool(by_post.items),
         **context,

@@ -5,6 +5,8 @@ from http import HTTPStatus
 from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
+from services.portal.client.notifications.circulars import Circular
+from services.portal.client.root import Client
 from services.portal.views.circulars.drafting import back_to
 from services.portal.web.fields import DateField, TextAreaField, TextField
 from services.portal.web.forms import FORM, ActionTexts, Form
@@ -46,6 +48,14 @@ class ForwardingInErrorForm(Form):
     )
 
 
+async def with_originals(api: Client, circular: Circular) -> list[Circular]:
+    """Return a circular and those that it corrects, newest first. Each has only the forwardings recorded on it."""
+    editions = [circular]
+    while original_id := editions[-1].corrects:
+        editions.append(await api.circulars.get(original_id))
+    return editions
+
+
 @router.api_route("/{id}/forwarding", methods=FORM)
 async def forward_replies(page: CurrentPage, id: str) -> Response:
     circular = await page.api.circulars.get(id)
@@ -63,7 +73,7 @@ async def forward_replies(page: CurrentPage, id: str) -> Response:
         FORWARDING,
         back_to(circular),
         "circulars/forwarding_form.html",
-        shown=circular.forwardings,
+        editions=await with_originals(page.api, circular),
     )
 
 
@@ -80,6 +90,7 @@ async def mark_forwarding_in_error(page: CurrentPage, id: str, number: int) -> R
             await api.circulars.mark_forwarding_in_error(id, number, form.reason.value)
             return page.redirect(f"circulars/{id}", IN_ERROR.done)
 
+    shown = circular.model_copy(update={"forwardings": chosen})
     return await page.render_form(
-        form, IN_ERROR, back_to(circular), "circulars/forwarding_form.html", shown=chosen
+        form, IN_ERROR, back_to(circular), "circulars/forwarding_form.html", editions=[shown]
     )

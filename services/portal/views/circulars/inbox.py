@@ -66,7 +66,7 @@ REPLY = ActionTexts(
     _l("Fill in the reply form"),
     _l(
         "The reply is for your whole organization, and can be changed until the deadline. "
-        "Only your organization and the secretariat can see it."
+        "Other members cannot see it, but the secretariat may pass it on to the authorities."
     ),
     _l("Your reply has been sent to the secretariat."),
     button=_l("Send the reply"),

@@ -60,6 +60,17 @@ async def test_only_the_correction_of_a_circular_has_a_text(work):
     assert await lines_to_paste(work, original) == []
 
 
+async def test_a_correction_after_the_deadline_does_not_ask_to_meet_it(work):
+    original = await work.circular()
+    await work.scenario.advance_days(40)
+    draft = await work.secretary.act(original, "correction", {}, 201)
+    correction = await work.secretary.act(draft, "issue")
+
+    _title, *rest = await lines_to_paste(work, correction)
+
+    assert rest == [link_to(work, correction)]
+
+
 async def test_a_signed_out_visitor_sees_the_same_as_for_an_unknown_circular(work):
     async def seen_at(id):
         page = await PortalClient(work.suite).get_page(f"/circulars/{id}", "zh")
