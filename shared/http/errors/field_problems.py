@@ -47,6 +47,7 @@ _MESSAGES: Final[Mapping[str, Text]] = {
     ),
     "repeated_item": Text("不得重复", "This must not contain duplicates"),
     "ratio": Text("须为0与1之间的比例", "This must be a ratio between 0 and 1"),
+    "period_blank": Text("请填写月数或天数", "Specify months or days"),
     "audience_unclear": Text(
         "请按所选发送范围填写分支行业或成员单位",
         "Specify either a sector or members, to match the selected audience",

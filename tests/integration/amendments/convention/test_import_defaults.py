@@ -109,3 +109,14 @@ async def test_holidays_that_are_kept_off_stay_off_in_a_new_import(
     await office.secretary.post(IMPORTS, SIGNED, expect=201)
 
     assert not (await calendar(office))["is_observed"]
+
+
+@pytest.mark.parametrize("key", ["holidays.CN", "ballot.notice_term"])
+async def test_a_blank_period_is_refused_instead_of_counting_as_zero(
+    empty: AmendmentsOffice, key: str
+) -> None:
+    blank = {**SIGNED, "rule_changes": [{"key": key, "value": {}}]}
+
+    refused = await empty.secretary.post(IMPORTS, blank, expect=422)
+
+    assert "/rule_changes/0/value" in {error["pointer"] for error in refused["errors"]}
