@@ -125,8 +125,8 @@ ACTIONS = {
     "session": ActionTexts(
         _l("Record a hearing or interview"),
         _l(
-            "The member can read the minutes. They cannot be edited later. For a letter, use “Record a statement "
-            "that came by post” instead."
+            "The member can read the minutes only if the allegations have already been served. They cannot be edited "
+            "later. For a letter, use “Record a statement that came by post” instead."
         ),
         _l("The minutes have been added to the case."),
         button=_l("Save"),
@@ -148,9 +148,9 @@ ACTIONS = {
     "extension": ActionTexts(
         _l("Extend a deadline or suspend the case"),
         _l(
-            "The member can read your reasons. So can the supervising authority, if you extend one of the "
-            "association’s deadlines or suspend the case. The member is notified. An extended deadline cannot be "
-            "shortened again."
+            "If the allegations have been served, the member is notified and can read your reasons. The supervising "
+            "authority can read them and the attachments if you extend one of the association’s deadlines or suspend "
+            "the case. An extended deadline cannot be shortened again."
         ),
         _l("The deadline has been extended."),
         button=_l("Save"),

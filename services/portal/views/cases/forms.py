@@ -98,7 +98,9 @@ class CaseAssignmentForm(Form):
     capacity = RadioField(_l("Your role in this case"))
     takeover_reason = TextField(
         _l("Reason for replacing a colleague"),
-        _l("The member can read it, so leave out private matters such as an illness."),
+        _l(
+            "The member can read it if the allegations have been served, so leave out private matters such as an illness."
+        ),
         required=False,
     )
     no_conflict = CheckboxField(_l("I have no conflict of interest in this case"), required=True)
@@ -275,7 +277,7 @@ class RedactionRow(FieldGroup):
     what = TextField(
         _l("What have you left out?"), _l("Describe it, for example “customers’ phone numbers”.")
     )
-    why = TextField(_l("Why?"))
+    why = TextField(_l("Why?"), _l("Both answers are published with the result."))
 
 
 class PublicationForm(ResultTextForm):

@@ -47,8 +47,8 @@ POSTAL_ACTIONS = {
         ACTIONS["extension"],
         explanation=_l(
             "If the member’s deadline moves, you get a letter with your reasons to print and post. The supervising "
-            "authority can read them if you extend one of the association’s deadlines or suspend the case. An extended "
-            "deadline cannot be shortened again."
+            "authority can read them and the attachments if you extend one of the association’s deadlines or suspend "
+            "the case. An extended deadline cannot be shortened again."
         ),
     ),
     "extension-refusal": replace(

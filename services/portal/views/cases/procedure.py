@@ -41,7 +41,12 @@ TEXT_FIELDS = {
     "session": Option(_l("Minutes of the hearing or interview"), DATED_LINES),
     "note": Option(_l("Internal note"), DATED_LINES),
     "returning": Option(_l("What needs further investigation?")),
-    "discontinuance": Option(_l("Reasons for discontinuing the case")),
+    "discontinuance": Option(
+        _l("Reasons for discontinuing the case"),
+        _l(
+            "If the allegations have been served, all members will read this in the published result."
+        ),
+    ),
     "reopening": Option(_l("What is wrong, and what should change?")),
     "confirmation": Option(_l("What have you checked?")),
 }

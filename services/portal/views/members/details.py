@@ -172,7 +172,8 @@ class RegisterCorrectionForm(Form):
         required=False,
     )
     evidence = TextField(
-        _l("Supporting document"), _l("Its name or reference number, such as the business licence.")
+        _l("Supporting document"),
+        _l("Its name or reference number, such as the business licence. The member can read this."),
     )
     identifier_confirmed = CheckboxField(
         _l("The licence shows this code, although its check digit is wrong")

@@ -57,7 +57,8 @@ ACTIONS = {
         _l("Mark as entered in error"),
         _l(
             "For a request that was entered wrongly, twice or for the wrong member. The member is notified and can no "
-            "longer read it. If it has been answered, a second secretary must approve. This cannot be undone."
+            "longer read it, except for the subject in earlier messages. If it has been answered, a second secretary "
+            "must approve. This cannot be undone."
         ),
         _l("Marked as entered in error. The member has been notified."),
     ),
@@ -86,7 +87,11 @@ class EntryForm(Form):
 
 
 class EntryInErrorForm(Form):
-    reason = TextAreaField(_l("What was wrong"), _l("Only the secretariat reads this."), rows=3)
+    reason = TextAreaField(
+        _l("What was wrong"),
+        _l("The member cannot read this. If approval is needed, the supervising authority can."),
+        rows=3,
+    )
 
 
 def _others_field() -> CheckboxesField:
@@ -113,7 +118,13 @@ class ForwardingForm(Form):
 
 
 class AnswerCorrectionForm(Form):
-    text = TextAreaField(_l("Corrected answer"), _l("It replaces the whole answer."), rows=8)
+    text = TextAreaField(
+        _l("Corrected answer"),
+        _l(
+            "It replaces the whole answer. The supervising authority can read the request for approval, with both answers."
+        ),
+        rows=8,
+    )
 
 
 @router.get("")

@@ -169,6 +169,19 @@ async def test_marking_an_answered_petition_needs_a_second_secretary(
     assert not any(step["is_replaced"] for step in after["steps"])
 
 
+async def test_the_authority_reads_the_reason_of_a_mark_that_needs_approval(
+    office: NotificationsOffice, entered: Json
+) -> None:
+    await office.secretary.post(
+        "/v1/petitions/answer", {"petitions": [entered["id"]], "text": "已反映。"}
+    )
+    waiting = await mark(office, entered, expect=202)
+
+    seen = await office.app.as_("supervisor", Role.AUTHORITY).get(path_of(waiting))
+
+    assert seen["entered"] == {"reason": REASON}
+
+
 async def test_a_marked_petition_does_not_retain_the_members_address(
     office: NotificationsOffice, entered: Json
 ) -> None:
