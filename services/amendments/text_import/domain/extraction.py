@@ -40,9 +40,9 @@ WARNINGS: Mapping[str, Text] = {
         "The text of this PDF file seems to come from text recognition (OCR). Proofread it carefully.",
     ),
     "pdf_paragraphs": Text(
-        "PDF不记录分段，段落是按版面推断的；上标和下标会读成普通字符，如10⁴读成104。请与原文核对。",
-        "A PDF file does not record paragraphs, so they were inferred from the layout. Raised and lowered"
-        " characters are read as ordinary ones, so 10⁴ becomes 104. Compare the text with the original.",
+        "PDF不记录分段，段落是按版面推断的，请与原文核对。",
+        "A PDF file does not record paragraphs, so they were inferred from the layout. Compare the text with the"
+        " original.",
     ),
     "tracked_changes": Text(
         "文件中有尚未接受的修订，已按接受全部修订后的文字读取。请确认这是定稿。",

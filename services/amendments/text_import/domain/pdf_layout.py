@@ -58,13 +58,15 @@ class PrintedRow:
 class PdfPage:
     """The printed lines of one page.
 
-    ``slanted`` is text in another direction than the page's, such as a watermark.
+    ``slanted`` is text in another direction than the page's, such as a watermark. ``has_raised_text`` says that
+    raised or lowered text was read as ordinary text.
     """
 
     rows: Sequence[PrintedRow]
     slanted: Sequence[str] = ()
     has_graphics: bool = False
     has_invisible_text: bool = False
+    has_raised_text: bool = False
 
 
 def read_pages(pages: Sequence[PdfPage]) -> Extraction | ExtractionFailure:
@@ -100,6 +102,7 @@ def read_pages(pages: Sequence[PdfPage]) -> Extraction | ExtractionFailure:
         "pdf_paragraphs": True,
         "pages_without_text": bool(unreadable),
         "recognized_text": any(page.has_invisible_text for page in pages),
+        "raised_text": any(page.has_raised_text for page in pages),
     }
     return extraction_of(
         lines=map(_tidied, _paragraphs(rows, _Column.of(rows))),

@@ -28,6 +28,7 @@ from pypdf.generic import (
 from services.amendments.convention.domain.labels import CHINESE
 from services.amendments.text_import.domain.extraction import Extraction, ExtractionFailure
 from services.amendments.text_import.domain.pdf_layout import PdfPage, PrintedRow, read_pages
+from services.amendments.text_import.domain.raised_text import with_scripts
 from services.amendments.text_import.domain.typography import printed_width, without_radicals
 
 MAX_PAGES = 500
@@ -37,6 +38,9 @@ MIN_GAP = 250
 """The narrowest gap that can hold a character, in thousandths of the font size."""
 MIN_MOVE_BACK = 5
 """The distance in points from which a move to the left is more than an accent or text printed twice."""
+MIN_RISE = 0.5
+MAX_RISE = 9
+"""The distances in points between which a move up or down may start an exponent or index."""
 _MOVE_OPERATORS = (b"BT", b"Td", b"TD", b"Tm", b"T*", b"'", b'"')
 _INVISIBLE = 3
 """The text rendering mode with which OCR programs lay their text over a scan."""
@@ -87,14 +91,16 @@ class _Visitor:
     pypdf reports the same position for all pieces up to the next move. ``_advance`` estimates their distance from it in
     font sizes. ``_kerning`` is the sum of the gaps inside the current piece. ``gaps`` has the pairs of pieces that only a
     wide gap separates. ``moves_back`` says that text was drawn to the left of the text before it on the same line, which
-    pypdf can report as one piece.
+    pypdf can report as one piece. ``leaves_baseline`` says the same of text that was drawn a little higher or lower.
     """
 
     pieces: list[tuple[int, PrintedRow]] = field(default_factory=list)
     operators: Counter[bytes] = field(default_factory=Counter)
     gaps: set[tuple[PrintedRow, PrintedRow]] = field(default_factory=set)
     has_invisible_text: bool = False
+    has_text_rise: bool = False
     moves_back: bool = False
+    leaves_baseline: bool = False
     is_split: bool = False
     _advance: float = 0
     _kerning: float = 0
@@ -105,18 +111,23 @@ class _Visitor:
     def on_operator(
         self, operator: bytes, operands: Sequence[Any], cm: list[float], tm: list[float]
     ) -> None:
-        """Count a PDF operator, note invisible text, and track the position in the text.
+        """Count a PDF operator, note invisible and raised text, and track the position in the text.
 
         ``TJ`` draws strings with gaps between them. These count only when a page is reread in pieces (``is_split``).
         """
         self.operators[operator] += 1
         if operator == b"Tr" and list(operands) == [_INVISIBLE]:
             self.has_invisible_text = True
+        if operator == b"Ts" and any(
+            operands
+        ):  # raises text, but not the position that pypdf reports
+            self.has_text_rise = True
 
         if operator in (b"Tj", b"TJ"):
             *_, x, y = mult(tm, cm)
             last_x, last_y = self._drawn_at
             self.moves_back |= abs(y - last_y) < 1 and x < last_x - MIN_MOVE_BACK
+            self.leaves_baseline |= x > last_x and MIN_RISE < abs(y - last_y) < MAX_RISE
             self._drawn_at = (x, y)
 
         if operator in _MOVE_OPERATORS:
@@ -187,18 +198,19 @@ class _Visitor:
 
 
 def _read_page(page: PageObject) -> PdfPage:
-    """Return the printed lines of a page. If pieces are out of order, read it again in smaller pieces and sort them."""
+    """Return the printed lines of a page. If pieces are out of order or off the baseline, reread it in smaller ones."""
     visitor = _Visitor()
     upright, slanted = visitor.read(page)
     # With a negative reach, a piece that is drawn later must start at least two characters before the line's end.
     lines = _group_into_lines(upright, reach=-2)
 
     # Some programs draw the quotation marks or the digits of a line separately, into gaps in the other text.
-    if visitor.moves_back or any(
+    is_out_of_order = visitor.moves_back or any(
         next_piece.x < piece.x - piece.size / 2
         for line in lines
         for piece, next_piece in pairwise(line)
-    ):
+    )
+    if is_out_of_order or visitor.leaves_baseline:
         _split_at_gaps(page)
         split_visitor = _Visitor(is_split=True)
         pieces, _ = split_visitor.read(page)
@@ -206,6 +218,12 @@ def _read_page(page: PageObject) -> PdfPage:
             _in_reading_order(line, split_visitor.gaps)
             for line in _group_into_lines(pieces, reach=1.5)
         ]
+
+    has_raised_text = visitor.has_text_rise
+    if not visitor.has_invisible_text:  # OCR gives each word its own size and height
+        converted = [with_scripts(line) for line in lines]
+        lines = [line for line, _ in converted]
+        has_raised_text |= any(has_other_shifts for _, has_other_shifts in converted)
 
     counts = visitor.operators
     # The PDF operator "Do" draws an image or a form, and "c" a curve.
@@ -217,6 +235,7 @@ def _read_page(page: PageObject) -> PdfPage:
         # A page that draws nothing at all may have lost its content.
         has_graphics=bool(has_pictures or has_many_curves or not counts),
         has_invisible_text=visitor.has_invisible_text,
+        has_raised_text=has_raised_text,
     )
 
 

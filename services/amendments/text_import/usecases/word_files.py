@@ -17,6 +17,7 @@ from services.amendments.text_import.domain.extraction import (
     extraction_of,
 )
 from services.amendments.text_import.domain.marks import LEFT_OUT, PARAGRAPH
+from services.amendments.text_import.domain.raised_text import SCRIPTS
 from services.amendments.text_import.domain.word_numbering import FORMATS
 from services.amendments.text_import.usecases.word_parts import (
     Styles,
@@ -38,11 +39,6 @@ _NUMBER_FIELD = re.compile(r"\s*(?:LISTNUM|AUTONUM)")
 """Fields whose result the file does not store."""
 _UNKNOWN_SYMBOL = "\ue000"
 """Stands in for a character of a symbol font. The check of the text asks the user to retype it."""
-_DIGITS_AND_SIGNS = "0123456789+-=()０１２３４５６７８９＋－＝（）−–"
-_SCRIPTS = {
-    "superscript": dict(zip(_DIGITS_AND_SIGNS, "⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻⁼⁽⁾" * 2 + "⁻⁻", strict=True)),
-    "subscript": dict(zip(_DIGITS_AND_SIGNS, "₀₁₂₃₄₅₆₇₈₉₊₋₌₍₎" * 2 + "₋₋", strict=True)),
-}
 _FORMULA_SCRIPTS = {"sup": "superscript", "sub": "subscript"}
 
 
@@ -188,7 +184,7 @@ class _DocumentReader:
         """Add the text, the hidden text and the text boxes under ``parent`` to ``content``, recursively.
 
         In Word's XML, ``r`` is a run of characters with the same format, ``rPr`` that format, and ``t`` their text.
-        ``script`` is the key in ``_SCRIPTS`` if the text is raised or lowered.
+        ``script`` is the key in ``SCRIPTS`` if the text is raised or lowered.
         """
         if parent.tag == "r":
             script = self._run_format("vertAlign", parent, paragraph) or script
@@ -217,10 +213,10 @@ class _DocumentReader:
 
     def _in_script(self, text: str, script: str) -> str:
         """Replace raised or lowered digits and signs with their Unicode forms, and warn of other characters."""
-        if script not in _SCRIPTS:
+        if script not in SCRIPTS:
             return text
 
-        forms = _SCRIPTS[script]
+        forms = SCRIPTS[script]
         if any(char not in forms and not char.isspace() for char in text):
             self.warnings.add("raised_text")
         return "".join(forms.get(char, char) for char in text)

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 from pypdf import PdfWriter
 from pypdf.generic import DictionaryObject, NameObject, StreamObject
 
-from services.amendments.text_import.domain.extraction import WARNINGS, Extraction
+from services.amendments.text_import.domain.extraction import Extraction
 from services.amendments.text_import.domain.pdf_layout import PdfPage, PrintedRow, read_pages
 from services.amendments.text_import.errors import TextFileUnreadable
 from services.amendments.text_import.usecases.files import parse_file
@@ -222,5 +222,59 @@ def test_a_gap_that_holds_a_character_is_no_space():
     assert found.text == "12 A member-s dues are payable."
 
 
-def test_every_pdf_has_a_warning_about_raised_digits():
-    assert any("10⁴" in WARNINGS[code].zh for code in parse_file(PDF).warnings)
+def limit_with(text, *, size=6.5, x=161.7, y=703.5):
+    """Return the operators for a sentence that has ``text`` after the number 10, each part in its own text object."""
+    return (
+        "1 0 0 1 100 700 Tm (The limit is 10) Tj ET"
+        f" BT /F1 {size} Tf 1 0 0 1 {x} {y} Tm ({text}) Tj ET"
+        f" BT /F1 10 Tf 1 0 0 1 {x + 3.6} 700 Tm (/g.) Tj"
+    )
+
+
+NEW_FONT_SIZE = (
+    "100 700 Td (The limit is 10) Tj /F1 6.5 Tf 61.7 3.5 Td (4) Tj /F1 10 Tf 3.6 -3.5 Td (/g.) Tj"
+)
+SCALED_FONT = (
+    "1 0 0 1 100 700 Tm (The limit is 10) Tj .65 0 0 .65 161.7 703.5 Tm (4) Tj"
+    " 1 0 0 1 165.3 700 Tm (/g.) Tj"
+)
+
+
+@pytest.mark.parametrize(
+    ("operators", "number"),
+    [
+        (limit_with("4"), "10⁴"),
+        (NEW_FONT_SIZE, "10⁴"),
+        (SCALED_FONT, "10⁴"),
+        (limit_with("-6"), "10⁻⁶"),
+        (limit_with("2", y=699), "10₂"),
+        (limit_with("4", y=700), "104"),
+    ],
+    ids=["text objects", "font size", "scaled font", "sign", "index", "on the baseline"],
+)
+def test_small_digits_off_the_baseline_are_exponents_and_indexes(operators, number):
+    found = parse_file(drawn_pdf(operators))
+
+    assert (found.text, found.warnings) == (f"The limit is {number}/g.", {"pdf_paragraphs"})
+
+
+@pytest.mark.parametrize(
+    "operators",
+    [
+        limit_with("th"),
+        limit_with("4", size=10),
+        limit_with("4", x=300),
+        "100 700 Td (The dues are) Tj /F1 8 Tf 90 2 Td (3) Tj 4.4 0 Td (0) Tj",
+        "1 0 0 1 100 700 Tm (The limit is 10) Tj 3 Ts (4) Tj",
+    ],
+    ids=["letters", "full size", "next cell", "next cell, digit by digit", "text rise"],
+)
+def test_other_text_off_the_baseline_is_read_with_a_warning(operators):
+    found = parse_file(drawn_pdf(operators))
+
+    assert found.text.isascii()
+    assert "raised_text" in found.warnings
+
+
+def test_the_uneven_lines_of_a_recognized_scan_have_no_exponents():
+    assert "104/g" in parse_file(drawn_pdf(f"3 Tr {limit_with('4')}")).text
