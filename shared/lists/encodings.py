@@ -11,10 +11,11 @@ from shared.lists.limits import ListUnreadable
 UNCLEAR_ENCODING = "unclear encoding, perhaps Big5 or Windows-1252: save the list as CSV UTF-8"
 
 _ACCEPTED = ("ascii", "utf_8", "utf_16", "utf_16_le", "utf_16_be", "gb18030")
-_REFUSED = ("big5", "cp950", "big5hkscs", "cp1252", "mac_roman", "cp932", "utf_32")
+_REFUSED = ("big5", "cp950", "big5hkscs", "cp1252", "mac_roman", "cp932", "euc_jp", "utf_32")
 """Almost any bytes are valid GB18030, so a list in one of these would be garbled if they were not candidates.
 
-They are not accepted, because a short list in GB18030 is sometimes taken for one of them.
+They are not accepted, because a short list in GB18030 is sometimes taken for one of them. Korean CP949 is no
+candidate, because it wins against many English lists in GB18030 that have Chinese contact persons.
 """
 
 _WEB_PAGE_STARTS = (b"<", b"\xff\xfe<\0", b"MIME-Version:")
@@ -34,6 +35,7 @@ def detect_encoding(data: bytes) -> str:
     matches = from_bytes(
         data,
         cp_isolation=[*_ACCEPTED, *_REFUSED],
+        chunk_size=8192,  # the default can hold too few of an English list's Chinese names
         threshold=math.inf,  # a table can have more punctuation than the default allows for prose
         preemptive_behaviour=False,  # a cell that says "charset=…" declares nothing
     )

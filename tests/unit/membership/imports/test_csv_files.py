@@ -46,6 +46,7 @@ def english_list(name: str, others: int) -> str:
         ("cp1252", "O’Brien Ltd"),
         ("mac_roman", "Citroën"),
         ("cp932", "東京電機有限公司"),
+        ("euc_jp", "トヨタ自動車株式会社"),
     ],
 )
 def test_a_single_name_in_another_encoding_is_never_garbled(
@@ -63,6 +64,19 @@ def test_utf8_is_recognized_by_a_single_name(name: str, others: int) -> None:
     sheet = csv_sheet(english_list(name, others).encode())
 
     assert name in [cells[0] for _, cells in sheet.rows]
+
+
+@pytest.mark.parametrize(("members", "step"), [(100, 1), (300, 3), (500, 5)])
+def test_an_english_list_with_chinese_contact_persons_is_read_in_gb18030(
+    members: int, step: int
+) -> None:
+    roll = list(csv.reader((DATA / "roll.csv").read_text("utf-8").splitlines()))
+    rows = [["Name", "Code", "Contact"]]
+    for number, row in enumerate(roll[1 : members + 1]):
+        rows.append([row[1], row[2], "Amy" if number % step else row[4]])
+    text = "\n".join("\t".join(row) for row in rows)
+
+    assert [cells for _, cells in csv_sheet(text.encode("gb18030")).rows] == rows
 
 
 @pytest.mark.parametrize("count", [1, 300])
