@@ -11,10 +11,12 @@ from services.portal.client.lookups import LookupsApi, MemberName
 from services.portal.client.root import Client
 from services.portal.web.fields import TextAreaField
 from services.portal.web.i18n import _
+from shared.http.strict import MAX_ITEMS
 from shared.kernel.credit_code import normalize_code
 from shared.kernel.names import comparison_key, normalize_pasted
 
 MAX_CANDIDATES = 20
+MAX_SEARCHES = 20
 _SEPARATORS = re.compile(r"[\s()\[\]【】〔〕]+")
 _IDENTIFIER = re.compile(r"[0-9A-Z]{2}[0-9]{6}[0-9A-Z]{10}")
 _MEMBER_ID = re.compile("mem_[0-9a-f]{32}")
@@ -44,6 +46,7 @@ class MemberField(TextAreaField):
         options.setdefault("rows", 3)
         super().__init__(label, hint, **options)
         self.multiple = multiple
+        self.max_searches = MAX_ITEMS if multiple else MAX_SEARCHES
         self.excluded: str | None = None
         self.questions: list[WhichMemberQuestion] = []
         self.ids: list[str] = []
@@ -66,10 +69,20 @@ class MemberField(TextAreaField):
         return bool(self.errors) and len(self.errors) == self._unanswered
 
     async def prepare(self, api: Client) -> None:
-        for typed in dict.fromkeys(self.lines):
-            id = typed if _MEMBER_ID.fullmatch(typed) else await self._resolve(api.public, typed)
-            if id and id not in self.ids:
-                self.ids.append(id)
+        """Resolve the lines to member ids. Search for a limited number of names, and report the rest."""
+        lines = dict.fromkeys(self.lines)
+        names = [line for line in lines if not _MEMBER_ID.fullmatch(line)]
+        searched, unsearched = names[: self.max_searches], names[self.max_searches :]
+
+        found = {name: await self._resolve(api.public, name) for name in searched}
+        ids = (line if _MEMBER_ID.fullmatch(line) else found.get(line) for line in lines)
+        self.ids = list(dict.fromkeys(filter(None, ids)))
+
+        if unsearched:
+            error = _(
+                "These names were not recognized either: %(names)s", names=_(", ").join(unsearched)
+            )
+            self.process_errors = [*self.process_errors, error]
 
     async def _resolve(self, api: LookupsApi, typed: str) -> str | None:
         """Return the id of the member that ``typed`` means. If that is not known yet, add an error and return None.

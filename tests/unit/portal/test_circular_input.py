@@ -2,15 +2,21 @@
 
 from dataclasses import asdict
 
+import httpx
 import pytest
+import wtforms
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from services.notifications.notices.domain.reply_slip import parse_questions
+from services.portal.api import Api, Visitor
 from services.portal.client.notifications.circulars import ReplyFormQuestion
+from services.portal.client.root import Client
 from services.portal.views.circulars.pasted_names import names_in
+from services.portal.views.circulars.recipients import RecipientsField
 from services.portal.views.circulars.slip_text import options_in, repeated_for, slip_text
 from shared.slips.lines import clean_option, clean_question
+from tests.support.checks.cost import executed_lines
 
 A, B, C = "北京甲公司", "上海乙公司", "云川市广播、电视中心"
 ENGLISH = "Northern Access Co., Ltd."
@@ -34,6 +40,24 @@ ENGLISH = "Northern Access Co., Ltd."
 )
 def test_pasted_names_are_separated(pasted, names):
     assert names_in(pasted, {A, B, C, ENGLISH}.__contains__) == names
+
+
+async def test_pasted_names_are_not_separated_on_the_event_loop():
+    class Form(wtforms.Form):
+        recipients = RecipientsField("Recipients")
+
+    ids = [f"mem_{number:032}" for number in range(100)]
+    field = Form(recipients="、".join(ids)).recipients
+    no_members = httpx.MockTransport(
+        lambda _request: httpx.Response(200, json={"items": [], "next_cursor": None})
+    )
+
+    async with httpx.AsyncClient(transport=no_members, base_url="http://api.test") as http:
+        with executed_lines("circulars/pasted_names") as on_event_loop:
+            await field.prepare(Client(Api(http, Visitor(), "en")))
+
+    assert field.ids == ids
+    assert on_event_loop.value == 0
 
 
 def question(text, kind="text", options=(), repeated=False, multiple=False):

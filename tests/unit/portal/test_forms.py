@@ -73,6 +73,7 @@ class Network:
 
     def __init__(self):
         self.writes = []
+        self.searched = set()
         self.answer = httpx.Response(204)
         self.etag = '"1"'
         self.values = {}
@@ -91,6 +92,7 @@ class Network:
             return httpx.Response(200, json=record, headers={"ETag": self.etag})
         if path == "/v1/members":
             listed = [A, B, *TWINS] if query["status"] == "member" else []
+            self.searched.add(query["q"])
             words = query["q"].lower().split()
             found = [m for m in listed if all(w in " ".join(m.values()).lower() for w in words)]
             return httpx.Response(200, json={"items": found, "next_cursor": None})
@@ -354,6 +356,15 @@ async def test_a_doubtful_name_is_a_question(browser, api, typed, offered):
         assert api.body["respondent"] == one["id"]
         changed = await send(browser, {**answer, "respondent": "同名"}, page)
         assert changed.status_code == 422, "the answer counts only for the text that it is about"
+
+
+async def test_only_the_first_of_many_pasted_names_are_searched_for(browser, api):
+    names = [f"没有{number}" for number in range(30)]
+
+    page = await send(browser, {"respondent": "\n".join(names)})
+
+    assert api.searched == set(names[:20])
+    assert f"not recognized either: {', '.join(names[20:])}" in text_of(page)
 
 
 @pytest.mark.parametrize(

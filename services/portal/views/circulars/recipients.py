@@ -1,5 +1,6 @@
 """The named recipients of a circular."""
 
+import asyncio
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from functools import partial
@@ -11,12 +12,10 @@ from services.portal.client.membership.members import Member, MemberListFilters
 from services.portal.client.root import Client
 from services.portal.views.circulars.pasted_names import names_in
 from services.portal.web.i18n import _
-from services.portal.web.member_field import MemberField
+from services.portal.web.member_field import MAX_SEARCHES, MemberField
 from services.portal.web.page import MAX_MEMBER_IDS
 from shared.http.lists.paging import MAX_PAGE_SIZE
 from shared.kernel.names import comparison_key
-
-MAX_SEARCHES = 20
 
 
 class RecipientsField(MemberField):
@@ -24,6 +23,7 @@ class RecipientsField(MemberField):
 
     def __init__(self, label: str, hint: str = "", **options: Any) -> None:
         super().__init__(label, hint, multiple=True, rows=6, **options)
+        self.max_searches = MAX_SEARCHES
         self._entries: list[str] = []
 
     @property
@@ -31,28 +31,26 @@ class RecipientsField(MemberField):
         return self._entries
 
     async def prepare(self, api: Client) -> None:
-        """Resolve the pasted names to member ids. Search for a limited number of unclear names, and report the rest."""
         ids_by_name = await _read_ids_by_name(api) if self.value else {}
-
-        unclear = []
-        for name in names_in(self.value, lambda text: comparison_key(text) in ids_by_name):
-            matching_ids = ids_by_name.get(comparison_key(name), set())
-            if len(matching_ids) == 1 or name.startswith("mem_"):
-                self._entries += matching_ids or [name]
-            else:
-                unclear.append(name)
-
-        # The base class searches the API for each entry that is not an id.
-        self._entries += unclear[:MAX_SEARCHES]
+        # The longest text that a form can have takes seconds.
+        self._entries = await asyncio.to_thread(_entries_in, self.value, ids_by_name)
         await super().prepare(api)
 
-        if unsearched := unclear[MAX_SEARCHES:]:
-            error = _(
-                "These names were not recognized either: %(names)s", names=_(", ").join(unsearched)
-            )
-            self.process_errors = [*self.process_errors, error]
-        elif self.value and not self._entries:
+        if self.value and not self._entries:
             self.process_errors = [*self.process_errors, _("Enter the name of a member.")]
+
+
+def _entries_in(text: str, ids_by_name: Mapping[str, set[str]]) -> list[str]:
+    """Return the ids of the members that a text clearly names, followed by its unclear names."""
+    ids: list[str] = []
+    unclear = []
+    for name in names_in(text, lambda part: comparison_key(part) in ids_by_name):
+        matching_ids = ids_by_name.get(comparison_key(name), set())
+        if len(matching_ids) == 1 or name.startswith("mem_"):
+            ids += matching_ids or [name]
+        else:
+            unclear.append(name)
+    return ids + unclear
 
 
 async def _read_ids_by_name(api: Client) -> Mapping[str, set[str]]:
