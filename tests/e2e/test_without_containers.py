@@ -74,6 +74,12 @@ async def assert_the_upgrade_keeps_members_and_keys(server, run, wait_until_read
     assert (server.root / "etc/gongyue/secrets.env").read_text() == keys
 
 
+async def assert_a_backup_is_scheduled_and_works(server, run):
+    await run("systemctl is-active gongyue-backup.timer && systemctl start gongyue-backup")
+
+    assert list((server.root / "var/lib/private/gongyue-backups").glob("*.zip"))
+
+
 async def assert_check_reports_a_stopped_worker(run):
     await run("systemctl stop gongyue-worker@cases && sleep 31")  # until its heartbeat is overdue
 
@@ -127,4 +133,5 @@ async def test_every_command_of_the_manual_works_on_a_fresh_server(tmp_path):
             await assert_the_upgrade_keeps_members_and_keys(
                 server, run, wait_until_ready, has_members
             )
+            await assert_a_backup_is_scheduled_and_works(server, run)
             await assert_check_reports_a_stopped_worker(run)
