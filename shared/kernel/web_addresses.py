@@ -18,7 +18,7 @@ _ADDRESS: Final = re.compile(
 )
 _CHINESE: Final = r"[\u3400-\u9fff\uf900-\ufaff\U00020000-\U0003ffff]"
 _REST_OF_HOST: Final = re.compile(rf"@|\.{_CHINESE}")
-_REST_OF_PATH: Final = re.compile(rf"(?<=[/=]){_CHINESE}")
+_REST_OF_PATH: Final = re.compile(rf"(?<=[/=]){_CHINESE}|{_CHINESE}+[/=]")
 _CLOSING_PUNCTUATION: Final = ".,;:!?'"
 
 

@@ -73,9 +73,16 @@ def test_each_address_of_a_list_is_a_link(address: str, separator: str) -> None:
 
 
 @pytest.mark.parametrize("start", ["https://files.example", "www.files.example"])
-@pytest.mark.parametrize("rest", ["/下载/表格.doc", "/a/表格.doc", "/?name=表格", ".中国/a"])
+@pytest.mark.parametrize(
+    "rest",
+    ["/下载/表格.doc", "/a/表格.doc", "/?name=表格", ".中国/a", "/2026年/表.doc", "/?名称=1"],
+)
 def test_an_address_that_continues_in_chinese_stays_plain(start: str, rest: str) -> None:
     assert links_in(f"见{start}{rest}") == []
+
+
+def test_a_sentence_can_continue_directly_after_a_path() -> None:
+    assert links_in("详见www.a.cn/2026年度报告，打印/复印均可") == ["www.a.cn/2026"]
 
 
 @pytest.mark.parametrize(
