@@ -215,7 +215,10 @@ async def test_a_forwarding_counts_on_the_day_of_sending(form: ReplyForm) -> Non
     assert (await form.office.figures(f"?from_day={day_of(form, 1)}"))["reply_forwardings"] == 0
 
 
-async def test_one_sending_counts_once_for_a_circular_and_its_copy(form: ReplyForm) -> None:
+@pytest.mark.parametrize("corrections", [0, 2])
+async def test_one_sending_counts_once_for_a_circular_and_its_copy(
+    form: ReplyForm, corrections: int
+) -> None:
     office = form.office
     missed = await office.add_member()
     async with office.database.begin() as tx:
@@ -223,6 +226,8 @@ async def test_one_sending_counts_once_for_a_circular_and_its_copy(form: ReplyFo
     draft = await office.secretary.post(f"{form.path}/supplement", expect=201)
     copy = await ReplyForm.of(office, await office.act(draft, "/issue"))
     await copy.reply(missed, ANSWER)
+    for _ in range(corrections):
+        form = await correct(form)
 
     await forward(form, sent_on=day_of(copy))
     await forward(copy)
