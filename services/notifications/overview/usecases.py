@@ -64,8 +64,8 @@ async def email_former_members(
 ) -> None:
     """E-mail the notice about ``event`` to the last contact address of each former member that it concerns.
 
-    The e-mail includes the answer to a petition, because the unit may have no one left who can sign in. Otherwise it
-    includes only the title.
+    The e-mail includes the answer to a petition that the unit submitted itself, because it may have no one left who can
+    sign in. Otherwise it includes only the notice's title. The office may have entered a petition for the wrong unit.
     """
     units = await last_contacts.former_member_ids(tx, await _concerned_units(tx, event))
     if not units:
@@ -75,9 +75,10 @@ async def email_former_members(
     _, sender_address = parseaddr(sender)
     fields = {"title": notice.title, "contact": sender_address, "answer": None}
     if isinstance(event, PetitionAdvanced | PetitionCorrected):
-        petition = (await petitions.get_petition(tx, id=event.petition_id)).for_members()
+        petition = await petitions.get_petition(tx, id=event.petition_id)
         is_forwarded = isinstance(event, PetitionAdvanced) and event.department is not None
-        fields |= {"petition": event.title, "answer": None if is_forwarded else petition.answer}
+        if not is_forwarded and petition.entered_by is None:
+            fields |= {"petition": event.title, "answer": petition.answer}
 
     names = await names_of(tx, units)
     rulebook = await rulebook_in_force(tx)

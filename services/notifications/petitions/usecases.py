@@ -101,7 +101,7 @@ async def record_petition_step(
             PetitionAdvanced(
                 petition_id=petition.id,
                 member_id=petition.member_id,
-                title=petition.title,
+                title=petition.title_in_notices,
                 department=step.department,
             )
             for petition in petitions
@@ -118,7 +118,9 @@ async def correct_answer(tx: Transaction, petition_id: str, answer: PetitionStep
 
     title = petition.title
     unit = petition.member_id
-    await tx.publish(PetitionCorrected(petition_id=petition_id, member_id=unit, title=title))
+    await tx.publish(
+        PetitionCorrected(petition_id=petition_id, member_id=unit, title=petition.title_in_notices)
+    )
 
     previous_answer = petition.steps[-2]
     question = ApprovalQuestion(

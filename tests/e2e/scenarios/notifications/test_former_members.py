@@ -113,6 +113,22 @@ async def test_a_former_member_gets_the_answer_to_its_petition_by_email(
         assert "If the link does not open, ask office@association.example" in answered
 
 
+async def test_the_email_about_an_entered_petition_has_neither_subject_nor_answer(
+    suite: Suite, mails: Mailbox
+) -> None:
+    async with association(suite, 1) as scenario:
+        address = await address_of(scenario, A)
+        entry = PETITION | {"member_id": scenario.units[A]}
+        petition = await scenario.with_role(Role.SECRETARY).post("/v1/petitions/entry", entry, 201)
+        await withdraw_a(scenario)
+
+        await answer_petition(scenario, petition, ANSWER)
+
+        answered = await wait_for_email(scenario, mails, address, "已不是成员单位")
+        assert PETITION["title"] not in answered
+        assert ANSWER not in answered
+
+
 async def test_a_former_member_is_told_by_email_that_its_reply_was_forwarded(
     suite: Suite, mails: Mailbox
 ) -> None:

@@ -11,7 +11,12 @@ from services.notifications.overview.store import units_with_open_petitions
 from services.notifications.removals.usecases import REMOVAL_KINDS
 from shared.contracts.base import envelope
 from shared.contracts.membership import Ending
-from shared.contracts.notifications import PetitionEntered, PetitionMarkedInError
+from shared.contracts.notifications import (
+    PetitionAdvanced,
+    PetitionCorrected,
+    PetitionEntered,
+    PetitionMarkedInError,
+)
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
 from shared.stores.personal_data.finding import OPEN_AFTER_LAST_STEP
@@ -74,6 +79,29 @@ async def test_the_member_is_told_without_the_subject(
 
     assert notice["link"].endswith(path_of(entered))
     assert REQUEST["title"] not in json.dumps(notice, ensure_ascii=False)
+
+
+async def test_later_notices_have_no_subject_either(
+    office: NotificationsOffice, unit: str, entered: Json
+) -> None:
+    await forward(office, entered)
+    await office.secretary.post(
+        "/v1/petitions/answer", {"petitions": [entered["id"]], "text": "已反映。"}
+    )
+    waiting = await office.secretary.post(
+        f"{path_of(entered)}/correction", {"text": "已解决。"}, expect=202
+    )
+    await office.app.as_("colleague", Role.SECRETARY).approve(waiting)
+
+    advanced = await office.notices_of_kind(unit, PetitionAdvanced.type)
+    corrected = await office.notices_of_kind(unit, PetitionCorrected.type)
+
+    assert REQUEST["title"] not in str([advanced, corrected])
+    assert [notice["body"]["zh"] for notice in advanced + corrected] == [
+        "详见链接。",
+        "详见链接。",
+        "更正前后的答复详见链接。",
+    ]
 
 
 async def test_nothing_is_entered_for_a_former_member(
