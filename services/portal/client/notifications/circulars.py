@@ -1,8 +1,9 @@
 """Circulars and their attachments."""
 
 from collections.abc import Sequence
-from datetime import date, datetime
+from datetime import date, datetime, time
 from typing import Literal
+from zoneinfo import ZoneInfo
 
 from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.lookups import MemberName
@@ -35,8 +36,13 @@ class ReplyForwarding(Model):
     department: str
     sent_on: date
     receipt: str
+    recorded_at: datetime
     by: str | None
     in_error_because: str | None
+
+    def latest_reply_at(self, zone: ZoneInfo) -> datetime:
+        """Return the time after which a new or changed reply cannot have been among those sent."""
+        return min(self.recorded_at, datetime.combine(self.sent_on, time.max, zone))
 
 
 class Deadline(Model):

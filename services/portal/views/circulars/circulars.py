@@ -14,7 +14,7 @@ from services.portal.client.root import Client
 from services.portal.views.circulars.corrections import read_due_date
 from services.portal.views.circulars.drafting import back_to, render_file_form
 from services.portal.views.circulars.follow_up import PAGE_SIZE, read_follow_up
-from services.portal.views.circulars.forwarding import with_originals
+from services.portal.views.circulars.forwarding import passed_on_until, with_originals
 from services.portal.views.circulars.inbox import first_reply_form
 from services.portal.views.circulars.labels import CATEGORIES, split_category
 from services.portal.views.circulars.reading import mark_as_opened
@@ -229,6 +229,7 @@ async def circular_page(
         follow_up=follow_up,
         refused=refused,
         editions=editions,
+        passed_on_until=passed_on_until(page, editions),
         officers=officers,
         needs_letters=bool(by_post.items),
         **context,

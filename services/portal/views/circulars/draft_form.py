@@ -142,7 +142,10 @@ class DraftForm(Form):
     title_zh = TextField(_lp("circular", "Title in Chinese"))
     body_zh = TextAreaField(
         _lp("circular", "Text in Chinese"),
-        _l("The letterhead, number, signature and date are added for you."),
+        _l(
+            "The letterhead, signature and date are added for you. "
+            "A circular to all members also gets a serial number."
+        ),
         rows=12,
     )
     title_en = TextField(_lp("circular", "Title in English"), required=False)

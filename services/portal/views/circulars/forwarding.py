@@ -1,5 +1,7 @@
 """The forms that record that the replies to a circular were sent to a department."""
 
+from collections.abc import Iterable
+from datetime import datetime
 from http import HTTPStatus
 
 from fastapi import APIRouter, Response
@@ -8,10 +10,11 @@ from services.portal.api import Refused
 from services.portal.client.notifications.circulars import Circular
 from services.portal.client.root import Client
 from services.portal.views.circulars.drafting import back_to
+from services.portal.web.effects import read_today
 from services.portal.web.fields import DateField, TextAreaField, TextField
 from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _l
-from services.portal.web.page import CurrentPage
+from services.portal.web.page import CurrentPage, Page
 
 router = APIRouter(prefix="/circulars")
 
@@ -56,10 +59,23 @@ async def with_originals(api: Client, circular: Circular) -> list[Circular]:
     return editions
 
 
+def passed_on_until(page: Page, editions: Iterable[Circular]) -> datetime | None:
+    """Return the time after which no reply has been passed on, or None if there is no valid forwarding."""
+    times = (
+        forwarding.latest_reply_at(page.site.zone)
+        for edition in editions
+        for forwarding in edition.forwardings
+        if not forwarding.in_error_because
+    )
+    return max(times, default=None)
+
+
 @router.api_route("/{id}/forwarding", methods=FORM)
 async def forward_replies(page: CurrentPage, id: str) -> Response:
     circular = await page.api.circulars.get(id)
-    form = await page.form(ReplyForwardingForm, circular, "forwarding")
+    form = await page.form(
+        ReplyForwardingForm, circular, "forwarding", sent_on=await read_today(page)
+    )
 
     if await form.is_valid():
         with form.sending() as api:

@@ -13,6 +13,7 @@ from starlette.types import Receive, Scope, Send
 from services.portal.api import Refused
 from services.portal.client.notifications.notices import CIRCULAR_ISSUED, MemberReply, Replies
 from services.portal.views.circulars.follow_up import TO_CALL, contacts_of, read_follow_up, tally_of
+from services.portal.views.circulars.forwarding import passed_on_until, with_originals
 from services.portal.views.circulars.reply_form import reply_form
 from services.portal.views.circulars.reply_sheet import replies_workbook
 from services.portal.views.documents.circulars import recipients_without_email
@@ -147,6 +148,7 @@ async def reply_list(
         notice_id=id,
         deadline=notice.acknowledge_by,
         follow_up=follow_up,
+        passed_on_until=passed_on_until(page, await with_originals(page.api, circular)),
     )
 
 

@@ -2,18 +2,23 @@
 
 import pytest
 import pytest_asyncio
+from lxml import html
 
 from shared.kernel.actor import Role
+from shared.kernel.ids import new_id
 from tests.support.notifications.consultations import forward_replies, replied_consultation
 from tests.support.pages.portal_client import PortalClient, page_of
 from tests.support.scenario import association
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
+NOT_INCLUDED = "Your current reply was sent or changed later"
+LATE_BADGE = "Newer than what was passed on"
+
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
 async def scenario(suite):
-    async with association(suite, 1) as scenario:
+    async with association(suite, 2) as scenario:
         yield scenario
 
 
@@ -42,3 +47,80 @@ async def test_the_reply_form_does_not_promise_that_a_reply_stays_with_the_offic
     form = await member.html(f"/inbox/{notice['id']}/reply")
 
     assert "Other members cannot see it, but the secretariat may pass it on" in form
+
+
+async def pages_with_the_reply(suite, scenario, path):
+    """Return the member's two pages of a circular, and the secretary's two tables of replies."""
+    member = PortalClient.of_unit(suite, scenario.units[0])
+    secretary = PortalClient(suite, "secretary", Role.SECRETARY)
+    notice_id, page = await notice_id_of(scenario, path), path.removeprefix("/v1")
+    return (
+        [await member.html(page), await member.html(f"/inbox/{notice_id}")],
+        [await secretary.html(page), await secretary.html(f"/notices/{notice_id}/replies")],
+    )
+
+
+async def notice_id_of(scenario, path):
+    query = f"about_id={path.rpartition('/')[2]}&kind=notifications.circular.issued.v1"
+    (notice,) = await scenario.with_role(Role.SECRETARY).list_all(f"/v1/notices?{query}")
+    return notice["id"]
+
+
+async def change_reply(scenario, path):
+    address = f"/v1/inbox/{await notice_id_of(scenario, path)}/reply"
+    await scenario.unit(0).put(address, {"answers": [{"意见": "同意。"}]})
+
+
+async def test_a_reply_from_before_the_forwarding_is_shown_as_passed_on(suite, scenario):
+    path = await replied_consultation(scenario)
+    await forward_replies(scenario, path, "通信管理局")
+
+    pages, tables = await pages_with_the_reply(suite, scenario, path)
+
+    assert ["Passed on to 通信管理局" in page for page in pages] == [True, True]
+    assert not any(NOT_INCLUDED in page or LATE_BADGE in page for page in pages + tables)
+
+
+async def test_a_reply_from_after_the_forwarding_is_not_shown_as_passed_on(suite, scenario):
+    path = await replied_consultation(scenario)
+    await forward_replies(scenario, path, "通信管理局")
+    await change_reply(scenario, path)
+
+    pages, tables = await pages_with_the_reply(suite, scenario, path)
+
+    assert [NOT_INCLUDED in page for page in pages] == [True, True]
+    assert [LATE_BADGE in table for table in tables] == [True, True]
+
+
+async def test_a_forwarding_that_is_recorded_later_ends_with_its_day(suite, scenario):
+    path = await replied_consultation(scenario)
+    sending = {"department": "通信管理局", "sent_on": await scenario.today(), "receipt": "收文7号"}
+    await scenario.advance_days(1)
+    await change_reply(scenario, path)
+    await scenario.with_role(Role.SECRETARY).post(f"{path}/forwarding", sending)
+
+    (page, _), _ = await pages_with_the_reply(suite, scenario, path)
+
+    assert NOT_INCLUDED in page
+
+
+async def test_the_form_suggests_today(suite, scenario):
+    page = (await replied_consultation(scenario)).removeprefix("/v1")
+
+    form = await PortalClient(suite, "secretary", Role.SECRETARY).html(f"{page}/forwarding")
+
+    assert html.fromstring(form).xpath("//input[@name='sent_on']/@value") == [
+        await scenario.today()
+    ]
+
+
+async def test_another_member_is_told_that_the_circular_may_not_be_for_it(suite, scenario):
+    other = PortalClient.of_unit(suite, scenario.units[1])
+    sent = (await replied_consultation(scenario)).removeprefix("/v1")
+
+    for path in (sent, f"/circulars/{new_id('cir')}"):
+        page = (await other.get_page(path)).text
+
+        assert "This circular may not be addressed to your organization." in page
+        assert "your permissions there" not in page
+        assert "Switch organization" not in page

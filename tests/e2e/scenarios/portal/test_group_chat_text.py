@@ -8,12 +8,13 @@ from lxml import html
 
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
-from tests.support.pages.paperwork import Paperwork
+from tests.support.pages.paperwork import ASSOCIATION, Paperwork
 from tests.support.pages.portal_client import PortalClient, page_of
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 TITLE = "关于召开会员大会的通知"
+NAME = ASSOCIATION["name_zh"]
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
@@ -40,13 +41,13 @@ async def test_the_text_has_the_title_the_deadline_and_the_link(work, asked, wor
 
     lines = await lines_to_paste(work, circular)
 
-    assert lines == [TITLE, f"请于{year}年1月20日前{wording}", link_to(work, circular)]
+    assert lines == [NAME, TITLE, f"请于{year}年1月20日前{wording}", link_to(work, circular)]
 
 
 async def test_a_circular_for_information_has_no_deadline(work):
     circular = await work.circular(reply_slip=None)
 
-    assert await lines_to_paste(work, circular) == [TITLE, link_to(work, circular)]
+    assert await lines_to_paste(work, circular) == [NAME, TITLE, link_to(work, circular)]
 
 
 async def test_only_the_correction_of_a_circular_has_a_text(work):
@@ -54,7 +55,7 @@ async def test_only_the_correction_of_a_circular_has_a_text(work):
     draft = await work.secretary.act(original, "correction", {}, 201)
     correction = await work.secretary.act(draft, "issue")
 
-    title, _deadline, link = await lines_to_paste(work, correction)
+    _name, title, _deadline, link = await lines_to_paste(work, correction)
 
     assert ("更正" in title, link) == (True, link_to(work, correction))
     assert await lines_to_paste(work, original) == []
@@ -66,7 +67,7 @@ async def test_a_correction_after_the_deadline_does_not_ask_to_meet_it(work):
     draft = await work.secretary.act(original, "correction", {}, 201)
     correction = await work.secretary.act(draft, "issue")
 
-    _title, *rest = await lines_to_paste(work, correction)
+    _name, _title, *rest = await lines_to_paste(work, correction)
 
     assert rest == [link_to(work, correction)]
 
