@@ -12,6 +12,7 @@ from typing import Any
 import pytest
 import pytest_asyncio
 
+from deploy.demo.association import REASONS, finding
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
@@ -24,28 +25,29 @@ from tests.support.notifications.webhook_receiver import Receiver, echo_challeng
 from tests.support.pages.portal_client import PortalClient
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.requests.world import a_circular
-from tests.support.scenario import ensure_convention
+from tests.support.scenario import Scenario, ensure_convention, scenario_of
 from tests.support.scenarios.register_samples import EVIDENCE
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 # A dash means that the holder cannot leave such a thing behind, or that another column covers it.
+# An extension is an expiry that a later mandate follows.
 TABLE = """
-.                removal revocation expiry handover new_contact merger withdrawal revocation_after_exit dismissal
-access           ends    ends       ends   ends     ends        stays  stays      ends                  ends
-right_to_act     ends    ends       ends   ends     -           ends   ends       -                     -
-later_mandate    ends    ends       -      -        -           stays  stays      ends                  -
-invitation       ends    ends       ends   ends     -           ends   ends       -                     -
-calendar_link    ends    ends       ends   ends     ends        stays  stays      ends                  ends
-queued_email     ends    ends       ends   ends     ends        stays  stays      ends                  -
-webhook          ends    ends       ends   stays    ends        ends   ends       -                     -
-system           stays   stays      stays  stays    -           stays  stays      -                     -
-scheduled_change stays   stays      stays  stays    -           ends   ends       -                     stays
-draft_link       stays   stays      stays  stays    -           stays  stays      -                     stays
-waiting_request  -       -          -      -        -           -      -          -                     ends
-unapproved_code  -       -          -      -        -           -      -          -                     ends
-approved_code    -       -          -      -        -           -      -          -                     stays
-register_entry   -       -          -      -        -           -      -          -                     stays
+.                removal revocation expiry extension handover new_contact merger withdrawal dissolution cancellation revocation_after_exit dismissal
+access           ends    ends       ends   stays     ends     ends        stays  stays      stays       stays        ends                  ends
+right_to_act     ends    ends       ends   stays     ends     -           ends   ends       ends        ends         -                     -
+later_mandate    ends    ends       -      stays     -        -           stays  stays      stays       stays        ends                  -
+invitation       ends    ends       ends   -         ends     -           ends   ends       ends        ends         -                     -
+calendar_link    ends    ends       ends   stays     ends     ends        stays  stays      stays       stays        ends                  ends
+queued_email     ends    ends       ends   stays     ends     ends        stays  stays      stays       stays        ends                  -
+webhook          ends    ends       ends   stays     stays    ends        ends   ends       ends        ends         -                     -
+system           stays   stays      stays  -         stays    -           stays  stays      stays       stays        -                     -
+scheduled_change stays   stays      stays  -         stays    -           ends   ends       ends        ends         -                     stays
+draft_link       stays   stays      stays  -         stays    -           stays  stays      stays       stays        -                     stays
+waiting_request  -       -          -      -         -        -           -      -          -           -            -                     ends
+unapproved_code  -       -          -      -         -        -           -      -          -           -            -                     ends
+approved_code    -       -          -      -         -        -           -      -          -           -            -                     stays
+register_entry   -       -          -      -         -        -           -      -          -           -            -                     stays
 """
 (_, *ENDINGS), *_ROWS = (line.split() for line in TABLE.strip().splitlines())
 PAIRS = {
@@ -106,6 +108,11 @@ class Holder:
     chair: Caller
     member: str
     mandate: Any = None
+    case: Any = None
+
+    @property
+    def scenario(self) -> Scenario:
+        return scenario_of(self.world.office.suite, [self.member.rpartition("/")[2]])
 
     @property
     def registrar(self) -> Caller:
@@ -187,6 +194,16 @@ async def webhook(holder: Holder) -> Probe:
     body = {"target_url": world.receiver.url(holder.ending)}
     endpoint = await holder.api.post("/v1/webhook-endpoints", body, 201)
     await eventually(has_status(holder.api, endpoint, "active"))
+
+    async def is_active() -> bool:
+        query = "SELECT status = 'active' FROM webhook_endpoints WHERE id = :id"
+        return bool(
+            await world.office.run("notifications", lambda tx: tx.value(query, id=endpoint["id"]))
+        )
+
+    # A former member gets no circular in any case, and cannot read its endpoints.
+    if holder.ending in ("merger", "withdrawal", "dissolution", "cancellation"):
+        return is_active
 
     async def got_last_circular() -> bool:
         requests = world.receiver.by_path()[holder.ending]
@@ -302,17 +319,41 @@ async def authorize(world: World, ending: str) -> Holder:
         body = colleague(address, valid_until=world.midnight.isoformat())
         holder.mandate = await chair.post(f"{member}/representatives", body, 201)
 
-    if ending == "merger":
-        merger = {**EVIDENCE, "successor_member_id": world.keeper.rpartition("/")[2]}
-        merger["effective_on"] = str(civil_day(world.midnight, ZONE))
-        entered = await holder.registrar.act({"url": member}, "merger", merger)
-        (announced,) = entered["details"]["announced_endings"]
-        await holder.second_registrar.act({"url": f"/v1/endings/{announced['id']}"}, "confirmation")
+    if ending in ("merger", "dissolution"):
+        await record_ending(holder)
+    elif ending == "cancellation":
+        await start_hearing(holder)
     return holder
 
 
+async def record_ending(holder: Holder) -> None:
+    """Have the registrars record the member's merger or dissolution for midnight."""
+    body = {**EVIDENCE, "effective_on": str(civil_day(holder.world.midnight, ZONE))}
+    if holder.ending == "merger":
+        body["successor_member_id"] = holder.world.keeper.rpartition("/")[2]
+
+    entered = await holder.registrar.act({"url": holder.member}, holder.ending, body)
+    (announced,) = entered["details"]["announced_endings"]
+    await holder.second_registrar.act({"url": f"/v1/endings/{announced['id']}"}, "confirmation")
+
+
+async def start_hearing(holder: Holder) -> None:
+    """Take a case against the member to its hearing, which is over before midnight."""
+    scenario, statement = holder.scenario, {"text": REASONS}
+    await eventually(answers(holder.chair, "GET", "/v1/violation-cases"))
+    holder.case = case = await scenario.case(0)
+    await scenario.assign(1, case, "investigator")
+    await scenario.officer(1).act(case, "service", statement)
+    await holder.chair.act(case, "response", statement | {"complete": True})
+
+    findings = {**statement, "findings": [finding(1)], "intended": "cancellation"}
+    heard = await scenario.officer(1).act(case, "findings", findings)
+    viewing = {"version": heard["version"]}
+    await holder.chair.request("POST", f"{path_of(case)}/viewing", viewing, expect=204)
+
+
 async def end_authority(holder: Holder) -> None:
-    """End the holder's authority. An expiry and a merger take effect by themselves at midnight."""
+    """End the holder's authority. An expiry, a merger and a dissolution take effect by themselves at midnight."""
     match holder.ending:
         case "removal":
             await holder.chair.post(f"{path_of(holder.mandate)}/removal")
@@ -332,6 +373,9 @@ async def end_authority(holder: Holder) -> None:
             )
         case "withdrawal":
             await holder.chair.post(f"{holder.member}/withdrawal", {})
+        case "cancellation":
+            await holder.scenario.assign(2, holder.case, "decider")
+            await holder.scenario.expel_at_once(holder.scenario.officer(2), holder.case)
         case "dismissal":
             officer = await holder.api.get("/v1/officers/self")
             waiting = await holder.registrar.post(f"{path_of(officer)}/dismissal", expect=202)
@@ -362,7 +406,7 @@ async def office(postgres: TestPostgres) -> AsyncIterator[DeletionOffice]:
 async def world(office: DeletionOffice) -> AsyncIterator[World]:
     """The association after all authorities have ended, and all e-mails and webhooks have been sent."""
     now = datetime.fromisoformat((await office.first.api.get("/v1/test-clock"))["now"])
-    last_day = REFERENCE_RULEBOOK.working_day(civil_day(now, ZONE) + timedelta(days=21))
+    last_day = REFERENCE_RULEBOOK.working_day(civil_day(now, ZONE) + timedelta(days=30))
     async with running_receiver(echo_challenge) as receiver:
         world = World(office, receiver, midnight=end_of(last_day, ZONE))
         _, world.keeper = await world.admit("keeper@chair.example")

@@ -152,6 +152,8 @@ async def correct_a_typo_and_a_unit(original: Sent) -> Sent:
     await office.complete(f"{page_of(original.circular)}/correction")
     draft_id = (await office.api.get(path_of(original.circular)))["correction_id"]
     path = f"/circulars/{draft_id}"
+    for page in (path, f"{path}/change"):
+        assert "Whole number" in await office.text(page), page
 
     asked = await office.complete(
         f"{path}/change", {"repeated-1-text": "职务", "repeated-2-text": "房费（万元）"}

@@ -15,6 +15,7 @@ from tests.support.eventually import eventually
 from tests.support.pages.case_banner import in_words
 from tests.support.pages.paperwork import REPORTER, RESPONDENT, Paperwork
 from tests.support.pages.portal_client import PortalClient, page_of
+from tests.support.postgres import raw_connection
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -103,6 +104,17 @@ async def test_a_republished_amendment_is_logged_but_not_announced_again(work):
         "Convention amended: version 2",
         "Convention amended: version 3",
     ]
+
+
+@pytest.mark.usefixtures("ballots")
+async def test_the_cases_service_learns_of_a_republished_amendment(postgres):
+    """Otherwise it would judge later conduct by the article's former wording."""
+
+    async def changed_in_the_republished_version():
+        async with raw_connection(postgres.server.url("cases", "cases")) as db:
+            return await db.fetchval("SELECT changed FROM convention_versions WHERE number = 4")
+
+    assert await eventually(changed_in_the_republished_version, within=10) == ["art_5"]
 
 
 @pytest.mark.usefixtures("ballots")

@@ -80,6 +80,24 @@ async def test_a_follow_up_quotes_the_original_term_and_both_days(office: CaseOf
     ]
 
 
+async def test_a_postponement_as_release_0_7_stored_it_is_left_alone(office: CaseOffice) -> None:
+    """Its form reported the commitment as fulfilled, and the line with the new day became another commitment."""
+    path = await settled_dispute(office)
+    old, new = str(await day_in(office, 10)), str(await day_in(office, 15))
+    await report(office.unit(B), path, is_done=True, text=f"{new} pays")
+    stored = await office.scalar("SELECT details FROM docket_entries WHERE action = 'reminder'")
+    assert stored == {"watched_day": PAYS, "words": f"{old} pays", "is_done": True}
+
+    await office.advance_days(16)
+
+    days = (await office.unit(A).get(path))["watched_days"]
+    assert [(day["due_on"], day["status"], day["proposed_on"]) for day in days[:2]] == [
+        (old, "done", None),
+        (new, "overdue", None),
+    ]
+    assert await quoted_in_follow_ups(office, path) == []
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("other_day", [True, False], ids=["another day", "a plain report"])
 async def test_a_proposal_that_its_author_has_replaced_cannot_be_agreed(

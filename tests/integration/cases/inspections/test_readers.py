@@ -1,5 +1,6 @@
 """An inspection, its files and its final report reach only the inspected members."""
 
+import json
 from typing import Any
 
 import pytest
@@ -7,6 +8,7 @@ import pytest
 from shared.contracts.cases import InspectionAnnounced
 from shared.contracts.membership import Ending
 from shared.kernel.actor import Scope
+from shared.kernel.ids import new_id
 from tests.support.cases.letters import a_letter
 from tests.support.cases.office import CaseOffice
 
@@ -74,6 +76,38 @@ async def test_the_members_that_are_asked_are_those_that_can_read(
     for unit in (inside, moved_out, outside, moved_in, newcomer):
         expected = EVERY_ROUTE if unit in inspected else set()
         assert await routes_to(office, path, file, unit) == expected
+
+
+STORED_BY_0_7_0 = """
+WITH matter AS (
+    INSERT INTO matters (id, file_id, status, visible_to, units, version, rulebook_version, head, created_at, updated_at)
+    VALUES (:id, :id, 'closed', '{members,organ}', '{}', 2, 1, '', procedure_now(), procedure_now())
+    RETURNING id
+), entries AS (
+    INSERT INTO docket_entries (matter_id, number, action, details, visible_to, entered_at, salt, digest, head)
+    SELECT id, number, action, CAST(details AS json), '{members,organ}', procedure_now(), '', '', ''
+    FROM matter, (VALUES (1, 'opening', :question), (2, 'closure', '{}')) AS entry (number, action, details)
+)
+INSERT INTO participants (matter_id, holder, capacity, since)
+SELECT id, 'role representative', 'members', procedure_now() FROM matter
+"""
+
+
+async def test_an_inspection_that_release_0_7_closed_is_read_only_by_its_sector(
+    office: CaseOffice,
+) -> None:
+    inside, id = await office.add_member(SECTOR, scope=Scope.CASES), new_id("ins")
+    question = {
+        "provisions": ["art_13"],
+        "audience": {**TO_SECTOR, "members": None},
+        "register_version": len(office.register.changes),
+        "due_on": "2026-11-13",
+    }
+    await office.execute(STORED_BY_0_7_0, id=id, question=json.dumps(question))
+
+    docket = f"/v1/inspections/{id}/docket"
+    assert len(await office.as_member(inside).list_all(docket)) == 2
+    await office.unit(0).get(docket, expect=404)
 
 
 async def test_the_closure_is_announced_to_the_members_that_were_inspected(

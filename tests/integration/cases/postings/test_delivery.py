@@ -18,6 +18,7 @@ from tests.support.cases.postings import (
     unposted_kinds,
     view,
 )
+from tests.support.cases.reports import file_report
 from tests.support.cases.violation_case import (
     COMPLETE_RESPONSE,
     FINDINGS,
@@ -147,6 +148,17 @@ async def test_only_the_respondent_with_the_scope_cases_opens_a_paper(office):
         assert response.status_code in (403, 404)
 
     assert await opening_days(case) == [None]
+
+
+async def test_no_opening_is_recorded_for_a_complaint(office, pages):
+    path = await file_report(office, office.unit(0))
+    await office.officer().post(f"{path}/question", STATEMENT)
+
+    await pages.open(0, path)
+    await office.unit(0).post(f"{path}/response", STATEMENT)
+
+    await office.unit(0).post(f"{path}/viewing", {"version": 2}, expect=404)
+    assert await office.scalar("SELECT count(*) FROM openings") == 0
 
 
 async def test_a_paper_that_the_page_did_not_show_stays_unopened(office):

@@ -177,6 +177,7 @@ def test_demo_users_have_tasks_and_the_links_of_the_home_page_work(
     copy_example(data, tmp_path_factory)
     simulate_downtime(data)
     with running(data, "--demo") as visitor:
+        assert visitor.get("/v1/days-off").json()["is_observed"]
         assert_every_user_has_a_task(visitor)
         assert_home_page_has_demo_links(visitor)
         assert_summary_is_named_outside_the_title(visitor)

@@ -4,6 +4,7 @@ from datetime import date
 
 import pytest
 
+from deploy.demo.caller import path_of
 from shared.contracts.membership import (
     MemberChangeDeclared,
     MemberParticularsChanged,
@@ -131,6 +132,19 @@ async def test_the_repair_is_no_renaming_and_the_stale_copy_is_not_published(off
     history = await office.public.get(f"{unit.path}/history")
     assert [entry["legal_name_en"] for entry in history["names"]] == [OLD, NEW]
     assert await renamings(office) == [[(NEW, NEW)], [(NEW, NEW)]]
+
+
+async def test_the_repair_leaves_an_issued_certificate_as_it_is(office):
+    unit = await member_with_stale_copy(office)
+    issued = await office.registrar.post(f"{unit.path}/certificates", expect=201)
+    assert issued["legal_name_en"] == OLD
+    await office.skip(DAY)
+
+    await office.run_timer("repair_english_names")
+
+    assert await office.registrar.get(path_of(issued)) == issued
+    later = await office.registrar.post(f"{unit.path}/certificates", expect=201)
+    assert later["legal_name_en"] == NEW
 
 
 async def test_a_copy_that_outlasted_two_renamings_is_not_published(office):

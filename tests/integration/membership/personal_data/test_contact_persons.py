@@ -91,6 +91,18 @@ async def test_the_export_has_the_name_of_a_contact_person_who_was_not_invited(o
     assert [place["data"] for place in export["places"] if place["place"] == "contact"] == [FIRST]
 
 
+async def test_the_hash_chain_has_no_contact_persons_name(office):
+    unit = await member(office)
+    await invite(office)
+    await change(office, unit, **SUCCESSOR)
+
+    events = await office.published_events()
+
+    chained = str([event.data for event in events if "register_head" in event.data])
+    assert unit.member_id in chained
+    assert [name for name in (NAME, SUCCESSOR["contact_person"]) if name in chained] == []
+
+
 async def test_a_name_and_phone_number_that_stay_in_use_are_listed_as_retained(office):
     unit = await member(office)
     await invite(office)
