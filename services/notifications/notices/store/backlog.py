@@ -13,11 +13,18 @@ _BACKLOG = """
         WHERE head.source = e.source AND head.aggregate_id = e.aggregate_id AND head.status = 'pending'
         ORDER BY head.sequence LIMIT 1)
 """
+_HAS_EVENTS = f"SELECT EXISTS ({_BACKLOG})"
+_HAS_REGISTER_CHANGES = f"""
+    SELECT EXISTS ({_BACKLOG} AND e.type = ANY (:types) AND (
+        SELECT version > coalesce((SELECT watermark FROM roster_state), 0)
+               AND NOT EXISTS (SELECT FROM roster_arrivals WHERE register_version = version)
+        FROM CAST(CAST(e.body AS json) -> 'data' ->> 'register_version' AS integer) AS version))
+"""  # noqa: S608 - only a constant is inserted
 
 
 async def has_older_events(db: Reader, id: str) -> bool:
     """Check whether events wait that are older than ``id``. They may bring contact addresses and representatives."""
-    return bool(await db.value(f"SELECT EXISTS ({_BACKLOG})", before=_time_part(id)))
+    return bool(await db.value(_HAS_EVENTS, before=_time_part(id)))
 
 
 async def has_older_register_changes(db: Reader, id: str) -> bool:
@@ -25,17 +32,8 @@ async def has_older_register_changes(db: Reader, id: str) -> bool:
 
     Those of the current batch are still pending, but the roster has applied or buffered them.
     """
-    has_changes = await db.value(
-        f"""
-        SELECT EXISTS ({_BACKLOG} AND e.type = ANY (:types) AND (
-            SELECT version > coalesce((SELECT watermark FROM roster_state), 0)
-                   AND NOT EXISTS (SELECT FROM roster_arrivals WHERE register_version = version)
-            FROM CAST(CAST(e.body AS json) -> 'data' ->> 'register_version' AS integer) AS version))
-        """,  # noqa: S608 - only a constant is inserted
-        before=_time_part(id),
-        types=[event.type for event in ROSTER_EVENTS],
-    )
-    return bool(has_changes)
+    types = [event.type for event in ROSTER_EVENTS]
+    return bool(await db.value(_HAS_REGISTER_CHANGES, before=_time_part(id), types=types))
 
 
 def _time_part(id: str) -> str:
