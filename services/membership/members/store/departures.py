@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from sqlalchemy import ARRAY, Text, and_, any_, bindparam, exists, or_, select, update
+from sqlalchemy import ARRAY, Text, and_, any_, bindparam, exists, func, or_, select, update
 
 from services.membership.register.domain.period import Ending
 from services.membership.register.store.register import particulars_on
@@ -12,14 +12,23 @@ from shared.db.transaction import Transaction
 
 _ending = endings.alias("later_ending").c
 _period = periods.alias("ended_period").c
+_IS_EXPULSION = _ending.kind == Ending.CANCELLED
 
 IS_LISTED_AS_LEFT = and_(
     members.c.listed_as_left_at.is_not(None),
     ~exists().where(
         _ending.member_id == members.c.id,
-        _ending.announced_at >= members.c.listed_as_left_at,
-        # An expulsion that was lifted says nothing about whether the member has withdrawn.
-        or_(_ending.kind != Ending.CANCELLED, _ending.outcome.is_(None)),
+        or_(
+            and_(~_IS_EXPULSION, _ending.announced_at >= members.c.listed_as_left_at),
+            # An expulsion that is pending or was lifted says nothing about whether the member has withdrawn.
+            and_(
+                _IS_EXPULSION,
+                _ending.outcome.is_(None),
+                func.greatest(_ending.announced_at, _ending.effective_at).between(
+                    members.c.listed_as_left_at, NOW
+                ),
+            ),
+        ),
     ),
 )
 """SQL condition that a list has marked a ``members`` row, and that no termination has been recorded since."""
@@ -35,6 +44,7 @@ LISTED_AS_LEFT = select(
 
 _HAS_PENDING_ENDING = exists().where(
     _ending.member_id == members.c.id,
+    ~_IS_EXPULSION,
     _ending.outcome.is_(None),
     ~exists().where(_period.ending_id == _ending.id),
 )

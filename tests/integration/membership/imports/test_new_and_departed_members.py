@@ -119,6 +119,28 @@ async def test_the_task_ends_when_the_withdrawal_is_recorded_and_does_not_return
     assert await tasks(office) == []
 
 
+async def test_the_task_stays_while_an_expulsion_is_pending_and_after_it_is_lifted(office):
+    gone = await office.member()
+    decided = await office.cancel(gone, effective_at=await office.now() + 2 * DAY)
+
+    await upload(office, row_of(gone, "已退会"))
+    assert await tasks(office) == [gone.name]
+
+    await office.deliver(office.cases, office.annulment_of(decided, "never_ceased"))
+    assert await tasks(office) == [gone.name]
+
+
+async def test_the_task_ends_when_an_earlier_expulsion_takes_effect(office):
+    gone = await office.member()
+    await office.cancel(gone, effective_at=await office.now() + 2 * DAY)
+    await office.skip(DAY)
+    await upload(office, row_of(gone, "已退会"))
+
+    await office.skip(2 * DAY)
+
+    assert (await office.read(gone))["details"]["listed_as_left_at"] is None
+
+
 async def test_the_task_ends_when_a_registrar_dismisses_it(office):
     unit = await office.member()
     await upload(office, row_of(unit, "已退会"))
