@@ -28,6 +28,7 @@ from services.notifications.circulars.store.addressees import (
     Acknowledgements,
     units_with_status,
 )
+from services.notifications.circulars.store.blocking import lock_editions
 from services.notifications.circulars.store.circulars import copy_documents, documents_of
 from services.notifications.circulars.store.replies import find_issued_slip
 from services.notifications.circulars.store.visibility import AwaitedAcknowledgement
@@ -36,9 +37,10 @@ from services.notifications.circulars.usecases.blocking import notify_of_correct
 from services.notifications.circulars.usecases.replies import (
     carry_over_replies,
     count_answering_again,
+    slip_changes_by_circular,
 )
 from services.notifications.delivery.usecases.issuing import issue_notice
-from services.notifications.notices.domain.notice import RosterAtIssue
+from services.notifications.notices.domain.notice import Notice, RosterAtIssue
 from services.notifications.notices.domain.numbering import CIRCULARS
 from services.notifications.notices.store import notices
 from shared.contracts.base import batch_units
@@ -138,7 +140,7 @@ async def preview_circular(db: Reader, circular_id: str, on: date | None = None)
         preview,
         body=with_documents(preview.body, titles),
         by_post=reach.by_post,
-        answer_again=await count_answering_again(db, reach.circular, changes),
+        answer_again=await count_answering_again(db, reach.circular),
         rewordings=changes.changed,
         asked_again=changes.asked_again if original_id else (),
     )
@@ -417,6 +419,7 @@ async def _issue(tx: Transaction, circular: Circular, by: Subject | None) -> Non
     """Number a circular, mark it as issued and send its notice. A correction also supersedes its original."""
     original = None
     if circular.corrects:
+        await lock_editions(tx, circular.id)  # also the copies for missed members
         original = await circulars.lock_circular(tx, circular.corrects)
 
     number = None
@@ -425,7 +428,7 @@ async def _issue(tx: Transaction, circular: Circular, by: Subject | None) -> Non
         await notices.save_number(tx, number)
 
     corrected = await find_issued_slip(tx, circular.corrects)
-    changes = circular.slip_changes(corrected)
+    changes = await slip_changes_by_circular(tx, circular)
     notice = circular.issue(
         new_id("ntc"),
         number,
@@ -443,10 +446,25 @@ async def _issue(tx: Transaction, circular: Circular, by: Subject | None) -> Non
     await issue_notice(tx, replace(notice, body=with_documents(notice.body, titles)))
 
     if original:
-        await carry_over_replies(tx, original.id, notice, changes)
+        await carry_over_replies(tx, notice, changes)
         original.record_correction_issued(tx.now)
         await circulars.save_circular(tx, original)
         await notify_of_correction(tx, original, notice, circular.content.mistake)
+        await _replace_copies(tx, original.id, notice, circular.content.mistake)
+
+
+async def _replace_copies(
+    tx: Transaction, original_id: str, correction: Notice, mistake: str | None
+) -> None:
+    """Replace a circular's copies for missed members with its correction."""
+    for copy in await circulars.current_copies(tx, original_id):
+        copy.replace_copy(correction.about_id, tx.now)
+        if not copy.issued_at:
+            await _set_document_number(tx, copy, "")
+        await circulars.save_circular(tx, copy)
+
+        if copy.issued_at:
+            await notify_of_correction(tx, copy, correction, mistake)
 
 
 async def _check_sector(tx: Transaction, content: CircularContent) -> None:

@@ -97,6 +97,8 @@ async def _copy_circular(
     """Draft a copy of a circular and its files for another audience. Its deadline is copied only if it is after today."""
     original = await circulars.lock_circular(tx, circular_id)
     check_not_blocked(original.blocked)
+    if original.corrected_by:  # while this transaction waited for the lock
+        raise NobodyMissed
 
     due_on = original.content.acknowledge_by
     content = replace(

@@ -1,7 +1,7 @@
 """Use cases for answering a circular's reply slip, by a member or by the secretary on its behalf."""
 
 import asyncio
-from collections.abc import Sequence, Set
+from collections.abc import Mapping, Sequence, Set
 from datetime import datetime
 
 from services.notifications.circulars.domain.carried_replies import CarriedReply, SlipChanges
@@ -13,7 +13,7 @@ from services.notifications.circulars.domain.reply import (
     check_can_add_file,
     is_reply_locked,
 )
-from services.notifications.circulars.store import blocking, replies, visibility
+from services.notifications.circulars.store import blocking, circulars, replies, visibility
 from services.notifications.circulars.store.visibility import ReceivedNotice
 from services.notifications.circulars.tables import REPLY_FILES
 from services.notifications.notices.domain.notice import Notice
@@ -101,39 +101,58 @@ async def _notice_open_for_reply(
     return notice
 
 
+async def slip_changes_by_circular(db: Reader, correction: Circular) -> dict[str, SlipChanges]:
+    """Compare a draft's reply slip with each that it replaces: those of its original's copies, then the original's."""
+    if not (correction.corrects and correction.reply_slip):
+        return {}
+
+    corrected = await replies.find_issued_slip(db, correction.corrects)
+    changes = {
+        copy.id: correction.slip_changes(corrected, slip)
+        for copy in await circulars.current_copies(db, correction.corrects)
+        if (slip := await replies.find_issued_slip(db, copy.id))
+    }
+    return changes | {correction.corrects: correction.slip_changes(corrected)}
+
+
 async def carry_over_replies(
-    tx: Transaction, corrected_id: str, correction: Notice, changes: SlipChanges
+    tx: Transaction, correction: Notice, changes: Mapping[str, SlipChanges]
 ) -> None:
-    """Copy the replies to a circular to its correction, as far as they answer its questions.
+    """Copy the replies to the circulars in ``changes`` to their correction, as far as they answer its questions.
 
     The correction's addressees then confirm or change their replies. The original replies stay as they are.
     """
     if correction.questions:
         addressees = await blocking.recipient_ids(tx, correction)
-        carried = await _carried_replies(tx, corrected_id, changes, addressees)
+        carried = await _carried_replies(tx, changes, addressees)
         await replies.add_carried_replies(tx, correction.id, carried)
 
 
-async def count_answering_again(db: Reader, correction: Circular, changes: SlipChanges) -> int:
+async def count_answering_again(db: Reader, correction: Circular) -> int:
     """Count the members that have replied to the original, and would have to answer again if this were issued now."""
-    if not (correction.corrects and correction.reply_slip):
+    changes = await slip_changes_by_circular(db, correction)
+    if not changes:
         return 0
 
     members = await replies.members_reached(db, correction.id, correction.content.audience.kind)
-    carried = await _carried_replies(db, correction.corrects, changes, members)
+    carried = await _carried_replies(db, changes, members)
     return sum(remains.must_answer_again for remains in carried.values())
 
 
 async def _carried_replies(
-    db: Reader, corrected_id: str, changes: SlipChanges, member_ids: Set[str]
+    db: Reader, changes: Mapping[str, SlipChanges], member_ids: Set[str]
 ) -> dict[str, CarriedReply]:
-    """Return what remains of these members' replies under a correction."""
-    earlier = await replies.replies_to_circular(db, corrected_id)
+    """Return what remains of these members' replies under a correction. Of two, the later in ``changes`` counts."""
+    earlier = [
+        (slip_changes, await replies.replies_to_circular(db, circular_id))
+        for circular_id, slip_changes in changes.items()
+    ]
 
     def carry_all() -> dict[str, CarriedReply]:
         return {
-            member_id: changes.carry(saved.reply, was_incomplete=saved.must_answer_again)
-            for member_id, saved in earlier.items()
+            member_id: slip_changes.carry(saved.reply, was_incomplete=saved.must_answer_again)
+            for slip_changes, by_member in earlier
+            for member_id, saved in by_member.items()
             if saved.reply and member_id in member_ids
         }
 

@@ -226,10 +226,10 @@ async def test_one_sending_counts_once_for_a_circular_and_its_copy(
     draft = await office.secretary.post(f"{form.path}/supplement", expect=201)
     copy = await ReplyForm.of(office, await office.act(draft, "/issue"))
     await copy.reply(missed, ANSWER)
+    await forward(copy)
     for _ in range(corrections):
         form = await correct(form)
 
     await forward(form, sent_on=day_of(copy))
-    await forward(copy)
 
     assert (await office.figures())["reply_forwardings"] == 1
