@@ -86,7 +86,7 @@ async def _describe_database(service: Service) -> str:
     def describe(connection: sa.Connection) -> str:
         context = MigrationContext.configure(connection)
         state = f"  {service.name} is migrated to {context.get_current_revision()}"
-        if not compare_metadata(context, service.tables):  # type: ignore[arg-type]  # Alembic accepts a list
+        if not compare_metadata(context, service.tables):
             return state
         return (
             f"[yellow]{state}, but its tables differ from the code. Run make migration. If you have edited or"

@@ -282,7 +282,7 @@ class _Writer:
         self, grid: WordTable, height: Length, *, is_heading: bool, keep_with_next: bool
     ) -> CT_Row:
         """Build a formatted row for ``grid``, with an empty run in each cell. It is not added to the table."""
-        row = grid.add_row()
+        row = grid.add_row()  # type: ignore[no-untyped-call]  # python-docx leaves it untyped
         row.height = height
         tr: CT_Row = row._tr  # noqa: SLF001 - python-docx has no public name for it
         tr.get_or_add_trPr().insert(0, element("w:cantSplit"))
