@@ -102,7 +102,7 @@ def _variants(route: str, operation: Json, document: Json) -> Iterator[Page]:
     for one in parameters:
         if one["in"] == "query" and not one.get("required"):
             for value in _values(one, document):
-                yield Page(route, f"{one['name']}={value}")
+                yield Page(route, f"{required}&{one['name']}={value}".lstrip("&"))
 
 
 def _values(parameter: Json, document: Json) -> Sequence[str]:
