@@ -137,9 +137,13 @@ async def _found_convention(meter: Meter, world: World) -> None:
         world, "200 initiating units", replace(naming, json={"units": units}), valid=True
     )
     await world.send(replace(naming, json={"units": units[:1]}))
-    for path, by in (("signatures", Who.LEGAL), ("publication", Who.SECRETARY)):
-        request = Request("POST", f"/v1/founding/{path}", by, {"ignored": EMPTY_LISTS})
-        await meter.send(world, f"founding/{path}", request, valid=True)
+
+    padding = {"ignored": EMPTY_LISTS}
+    signing = Request("POST", "/v1/founding/signatures", Who.LEGAL)
+    await meter.send(world, "founding/signatures", replace(signing, json=padding), valid=False)
+    await world.send(signing)
+    publishing = Request("POST", "/v1/founding/publication", Who.SECRETARY, padding)
+    await meter.send(world, "founding/publication", publishing, valid=True)
 
 
 async def _draft_proposals(meter: Meter, world: World) -> None:
