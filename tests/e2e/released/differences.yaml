@@ -22,6 +22,7 @@ not_compared:
       - "/v1/event-types body*: more items*"
       - "/v1/rulebook body.entries: more items*"
       - "/v1/cases-figures body*: more items*"
+      - "/v1/notifications-figures body*: more items*"
   - reason: The keys of the backups are lost, so each process generates its own.
     where: ["/v1/oversight-reports/key body.authority_key:*", "/v1/oversight-reports/key body.receipt_key:*"]
   - reason: These gauges count seconds, or tables, of which there are more today.
