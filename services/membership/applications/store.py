@@ -135,9 +135,9 @@ _REMINDER_DUE_ON: Any = case(
     (_IS_APPROVED, applications.c.signature_due_on - REMINDER_DAYS),
     else_=applications.c.review_due_on + 1,
 )
+_PATH = func.concat("applications/", applications.c.id)
 _IS_RECORDING = and_(
-    func.concat("applications/", applications.c.id) == any_(pending_acts.c.about),
-    pending_acts.c.created_at > applications.c.decided_at,
+    any_(pending_acts.c.about) == _PATH, pending_acts.c.created_at > applications.c.decided_at
 )
 IS_BEING_RECORDED = and_(
     _IS_APPROVED, exists().where(_IS_RECORDING, pending_acts.c.status == PendingStatus.WAITING)
@@ -147,9 +147,25 @@ IS_BEING_RECORDED = and_(
 RECORDING_GRACE_DAYS = 10
 """Number of days for which an application stays open after a request to record its paper has ended unapproved."""
 
+_FIRST_APPROVAL = select(func.min(applications.c.decided_at)).where(_IS_APPROVED).correlate(None)
+_ABOUT = func.unnest(pending_acts.c.about, type_=Text).column_valued(joins_implicitly=True)
+_RECORDINGS = (
+    select(
+        _ABOUT.label("path"),
+        pending_acts.c.created_at,
+        func.coalesce(*pending_acts.c["decided_at", "lapses_at"]).label("ends_at"),
+    )
+    .select_from(pending_acts)
+    .where(
+        pending_acts.c.created_at > _FIRST_APPROVAL.scalar_subquery(),
+        _ABOUT.startswith("applications/"),
+    )
+    .cte("recordings")
+    .prefix_with("MATERIALIZED")  # read once, because a request can be about every member
+)
 _RECORDING_ENDS_ON = (
-    select(cast(func.max(func.coalesce(*pending_acts.c["decided_at", "lapses_at"])), Date))
-    .where(_IS_RECORDING)
+    select(cast(func.max(_RECORDINGS.c.ends_at), Date))
+    .where(_RECORDINGS.c.path == _PATH, _RECORDINGS.c.created_at > applications.c.decided_at)
     .scalar_subquery()
 )
 _EXPIRES_AFTER = func.greatest(
