@@ -43,11 +43,13 @@ class Writers:
         invitation, notice = ids_of("notices")
         ballot, _adopted, proposal = ids_of("proposals")
         (inspection,) = ids_of("inspections")
+        (correction,) = ids_of("amendments-pending-acts")
         records = {
             "invitation": invitation,
             "notice": notice,
             "ballot": ballot,
             "proposal": proposal,
+            "correction": correction,
             "inspection": inspection,
             "receiver": receiver_url,
         }

@@ -45,6 +45,14 @@ async def _find_assessment(office: GrowthClients, values: Values) -> Values:
     return {"assessment": own["items"][0]["id"]}
 
 
+async def _approve_correction(office: GrowthClients, values: Values) -> Values:
+    request = await office.secretary.get(f"/v1/amendments-pending-acts/{values['correction']}")
+    if request["status"] == "waiting":
+        await do(office.secretary, request, "agreement")
+    newest, *_ = (await office.secretary.get("/v1/proposals"))["items"]
+    return {"change": newest["id"]}
+
+
 async def _appoint_colleague(office: GrowthClients, values: Values) -> Values:
     member = values["member"]
     mandate = await office.representative(member).post(
@@ -155,6 +163,12 @@ AMENDMENTS = (
         "PUT /proposals/{proposal}/supports",
         form="/proposals/{proposal}/support",
         undo="DELETE /proposals/{proposal}/supports",  # or the proposal would get enough support
+    ),
+    Write(
+        "object to a correction",
+        "PUT /proposals/{change}/objection",
+        form="/proposals/{change}/objection",
+        prepare=_approve_correction,
     ),
     Write("save a draft", "POST /proposal-drafts", proposal_body(2, 9)),
     Write("submit a proposal", "POST /proposals", proposal_body(2, 8)),
