@@ -57,8 +57,7 @@ ACTIONS = {
         _l("Mark as entered in error"),
         _l(
             "For a request that was entered wrongly, twice or for the wrong member. The member is notified and can no "
-            "longer read it, except for the subject in earlier messages. If it has been answered, a second secretary "
-            "must approve. This cannot be undone."
+            "longer read it. If it has been answered, a second secretary must approve. This cannot be undone."
         ),
         _l("Marked as entered in error. The member has been notified."),
     ),
