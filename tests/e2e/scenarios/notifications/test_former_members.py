@@ -121,6 +121,7 @@ async def test_the_email_about_an_entered_petition_has_neither_subject_nor_answe
         entry = PETITION | {"member_id": scenario.units[A]}
         petition = await scenario.with_role(Role.SECRETARY).post("/v1/petitions/entry", entry, 201)
         await withdraw_a(scenario)
+        mails.received.clear()  # the members of earlier tests have the same addresses
 
         await answer_petition(scenario, petition, ANSWER)
 

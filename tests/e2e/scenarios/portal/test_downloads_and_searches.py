@@ -155,6 +155,7 @@ async def test_a_spreadsheet_has_names_words_and_local_times(
         "正文": "请反映。",
         "状态": "已提交",
         "提交时间": f"{datetime.fromisoformat(made['created_at']).astimezone(ZONE):%Y-%m-%d %H:%M}",
+        "秘书处代登记": "否",
     }
 
 
@@ -191,7 +192,7 @@ async def test_an_empty_spreadsheet_has_its_headings(suite: Suite) -> None:
     empty = await secretary.download("/en/sheets/petitions.csv?status=answered")
 
     # Excel needs the byte order mark to read the file as UTF-8.
-    assert empty.decode() == "\ufeffUnit,Title,Text,Status,Created\r\n"
+    assert empty.decode() == "\ufeffUnit,Title,Text,Status,Created,Entered by the office\r\n"
 
 
 async def test_the_spreadsheet_of_petitions_requires_signing_in(suite: Suite) -> None:
