@@ -209,15 +209,15 @@ migration: $(INSTALLED) ## write a migration for changed tables: `make migration
 .PHONY: lock
 lock: $(INSTALLED) ## regenerate the lock files from pyproject.toml, for development and for the images; `upgrade=--upgrade` refreshes them
 	@$(BIN)/uv pip compile --quiet --universal --generate-hashes --no-header --extra dev --extra embedded --extra tracing \
-	    --python-version 3.11 --output-file requirements.lock $(upgrade) pyproject.toml
+	    --python-version 3.15 --output-file requirements.lock $(upgrade) pyproject.toml
 	@$(BIN)/uv pip compile --quiet --universal --generate-hashes --no-header --no-annotate \
-	    --python-version 3.11 --constraints requirements.lock --extra tracing \
+	    --python-version 3.15 --constraints requirements.lock --extra tracing \
 	    --output-file deploy/docker/requirements.lock pyproject.toml
 
 ## The virtual environment -----------------------------------------------------------------------
 
 .PHONY: venv
-venv: $(INSTALLED) ## create or repair .venv; choose its interpreter with `make venv python=python3.14`
+venv: $(INSTALLED) ## create or repair .venv; choose its interpreter with `make venv python=/path/to/python3.15`
 
 # The interpreter is gone after an upgrade of the system, and other tools can remove pip.
 IS_INTACT = $(and $(realpath $(PYTHON)),$(wildcard .venv/lib/*/site-packages/pip))

@@ -12,7 +12,7 @@ fail() {
 }
 
 is_supported() {
-    "$1" -c 'import sys; sys.exit(not (3, 11) <= sys.version_info[:2] <= (3, 14))' 2>/dev/null
+    "$1" -c 'import sys; sys.exit(sys.version_info[:2] != (3, 15))' 2>/dev/null
 }
 
 has_module() {
@@ -35,7 +35,7 @@ find_python() {
         fail "$incomplete cannot create a virtual environment: install the package python3-venv, and run make again."
     fi
     found=$("${requested:-python3}" --version 2>/dev/null) || found=none
-    fail "Gongyue needs Python 3.11 to 3.14 (found: $found): install one of these, and run: make venv python=/path/to/it"
+    fail "Gongyue needs Python 3.15 (found: $found): install it, and run: make venv python=/path/to/it"
 }
 
 # Succeeds if .venv can be kept. Adds pip if it is missing, as after `uv venv`.
@@ -51,7 +51,7 @@ create_environment() {
     if [ -n "$requested" ]; then
         base=$(find_python "$requested")
     else
-        base=$(find_python python3.11 python3.12 python3.13 python3.14 python3)
+        base=$(find_python python3.15 python3)
     fi
 
     echo "Creating .venv with $("$base" --version)"
