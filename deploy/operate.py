@@ -87,7 +87,7 @@ def migrate(
         console.print(f"[green]✓[/] {service.name}")
 
 
-def _print_pending(services: "Sequence[Service]") -> None:
+def _print_pending(services: Sequence[Service]) -> None:
     from shared.databases import needs_migration
 
     for service in services:

@@ -1,7 +1,7 @@
 """Builds the definitions of all four services from the settings in the environment."""
 
 from collections.abc import Sequence
-from typing import Any, TypeVar
+from typing import Any
 
 from pydantic import ValidationError
 from pydantic_settings import BaseSettings
@@ -16,8 +16,6 @@ from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
 from shared.service.declaration import Service
 from shared.settings import SuiteSettings, settings_error_messages
-
-Settings = TypeVar("Settings", bound=BaseSettings)
 
 DEVELOPMENT = {"environment": "development"}
 
@@ -75,7 +73,7 @@ def usable_services() -> tuple[list[Service], list[str]]:
     return usable, errors
 
 
-def _load_settings(
+def _load_settings[Settings: BaseSettings](
     settings_class: type[Settings], errors: list[str], **overrides: Any
 ) -> Settings | None:
     """Load settings from the environment, replacing invalid values with defaults.

@@ -3,7 +3,6 @@
 import sys
 from collections.abc import Callable
 from pathlib import Path
-from typing import TypeVar
 
 from deploy.files import format_env, parse_env, write_atomically
 from deploy.production_settings import secrets_for
@@ -12,10 +11,10 @@ OPERATOR_SETTINGS_FILE = "settings.env"
 SECRETS = "secrets.env"
 _NOTE = "# Generated passwords and keys. Back up this file: stored data depends on the keys.\n"
 
-Result = TypeVar("Result")
 
-
-def build_from(folder: Path, build: Callable[[dict[str, str]], Result], manual: str) -> Result:
+def build_from[Result](
+    folder: Path, build: Callable[[dict[str, str]], Result], manual: str
+) -> Result:
     """Call ``build`` with the folder's settings and secrets, and save the secrets that had to be generated.
 
     If ``build`` raises ``ValueError``, exit and write nothing.

@@ -16,9 +16,6 @@ import threading
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
-from typing import TypeVar
-
-T = TypeVar("T")
 
 _OUT_OF_MEMORY = 3
 """The exit status of a subprocess that has reached its memory limit."""
@@ -54,7 +51,7 @@ class ParserQueue:
         self._slots = threading.BoundedSemaphore(running + waiting)
         self._patience_seconds = patience_seconds
 
-    async def run(self, work: Callable[[], T]) -> T:
+    async def run[T](self, work: Callable[[], T]) -> T:
         """Return the result of ``work`` for a request. Raises Busy if the queue is full or the wait is too long."""
         if not self._slots.acquire(blocking=False):
             raise Busy
@@ -73,7 +70,7 @@ class ParserQueue:
             raise Busy
         return await result
 
-    async def run_in_background(self, work: Callable[[], T]) -> T:
+    async def run_in_background[T](self, work: Callable[[], T]) -> T:
         """Return the result of ``work`` for a background job, which waits as long as it takes."""
         return await asyncio.wrap_future(self._threads.submit(work))
 
@@ -81,7 +78,7 @@ class ParserQueue:
 PARSERS = ParserQueue(running=2, waiting=16, patience_seconds=15)
 
 
-def run_isolated(parse: Callable[[bytes], T], data: bytes, limits: ParserLimits) -> T:
+def run_isolated[T](parse: Callable[[bytes], T], data: bytes, limits: ParserLimits) -> T:
     """Return ``parse(data)``, computed in a subprocess. This blocks, so call it through ``PARSERS``.
 
     ``parse`` is a module-level function, and its result must be picklable. It should return the errors that it expects

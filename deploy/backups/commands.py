@@ -252,8 +252,8 @@ class _Lists:
 
     deletion_file: Path
     removal_file: Path
-    deletions: "Sequence[Deletion]"
-    removals: "Sequence[Removal]"
+    deletions: Sequence[Deletion]
+    removals: Sequence[Removal]
 
 
 def _read_lists_or_exit(file: Path) -> _Lists:
@@ -278,7 +278,7 @@ def _read_lists_or_exit(file: Path) -> _Lists:
         sys.exit(f"Nothing was done: {error}")
 
 
-def _repeat_or_exit(services: "Sequence[Service]", lists: _Lists) -> None:
+def _repeat_or_exit(services: Sequence[Service], lists: _Lists) -> None:
     """Repeat what the lists hold, let all services catch up, and tell the operator what has happened."""
     from deploy.backups import archive, deletions, removals
     from deploy.backups.catching_up import catch_up
@@ -317,7 +317,7 @@ def _report(list_file: Path, subject: str, count: int) -> None:
         )
 
 
-def _print_officers(services: "Sequence[Service]") -> None:
+def _print_officers(services: Sequence[Service]) -> None:
     from deploy.backups import archive
 
     for service in services:
@@ -338,7 +338,7 @@ def _print_lines(lines: Sequence[str]) -> None:
 
 
 @contextmanager
-def selected_services(data: Path | None, *, is_new: bool = False) -> "Iterator[Sequence[Service]]":
+def selected_services(data: Path | None, *, is_new: bool = False) -> Iterator[Sequence[Service]]:
     """Yield the services configured in the environment, or those of the data folder ``data`` if it is given.
 
     For a folder, this starts its PostgreSQL server if necessary and, with ``is_new``, creates the databases.

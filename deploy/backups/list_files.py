@@ -8,15 +8,12 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
 from tempfile import NamedTemporaryFile
-from typing import Generic, TypeVar
 
 from pydantic import BaseModel, ValidationError
 
-Line = TypeVar("Line", bound=BaseModel)
-
 
 @dataclass(frozen=True, slots=True)
-class ListFormat(Generic[Line]):
+class ListFormat[Line: BaseModel]:
     """The start of a list's file names, and the model of its lines."""
 
     stem: str

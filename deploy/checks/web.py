@@ -68,7 +68,7 @@ async def check_database_disk(gateway: str) -> str:
     try:
         async with _client(gateway) as http:
             states = (await http.get("/readyz")).json()["services"]
-    except (httpx.HTTPError, ValueError, KeyError):  # the check of the pages reports the cause
+    except httpx.HTTPError, ValueError, KeyError:  # the check of the pages reports the cause
         return "not checked, because /readyz does not answer"
 
     if full := [name for name, state in states.items() if state.get("database") == "full"]:

@@ -56,7 +56,7 @@ class MembersSystems:
         self._server = server(Starlette(routes=routes))
         self._running: asyncio.Task[None] | None = None
 
-    async def __aenter__(self) -> "MembersSystems":
+    async def __aenter__(self) -> MembersSystems:
         listener = socket.socket()
         listener.bind((self._host, 0))
         self._port = listener.getsockname()[1]

@@ -44,7 +44,7 @@ def _settings_by_file(operator_settings: dict[str, str]) -> dict[str, dict[str, 
     peers = json.loads(_ON_ONE_MACHINE["GONGYUE_PEERS"])
     try:
         peers |= json.loads(operator_settings["GONGYUE_PEERS"])
-    except (ValueError, TypeError):
+    except ValueError, TypeError:
         raise ValueError("GONGYUE_PEERS must be a JSON object") from None
 
     internal = operator_settings["GONGYUE_GATEWAY_INTERNAL_LISTEN"]

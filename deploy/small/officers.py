@@ -37,7 +37,7 @@ def load_officers() -> Rows:
             settings=_PSQL_TIMEOUTS,
         )
         rows: Rows = json.loads(text)
-    except (Stop, OSError, KeyError, ValueError):  # KeyError: no postgres system user yet
+    except Stop, OSError, KeyError, ValueError:  # KeyError: no postgres system user yet
         return _cached_officers()
 
     with suppress(OSError):  # a full disk must not prevent the warning about it
@@ -75,6 +75,6 @@ def roles_by_address(configured: RolesByAddress, rows: Rows) -> RolesByAddress:
 def _cached_officers() -> Rows:
     try:
         rows: Rows = json.loads(OFFICERS_CACHE.read_bytes())
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return []
     return rows

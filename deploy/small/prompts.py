@@ -3,14 +3,11 @@
 import sys
 from collections.abc import Callable
 from getpass import getpass
-from typing import TypeVar
 
 from deploy.small.system import Stop, say, show
 
-Answer = TypeVar("Answer")
 
-
-def ask(zh: str, en: str, read: Callable[[str], Answer], default: str = "") -> Answer:
+def ask[Answer](zh: str, en: str, read: Callable[[str], Answer], default: str = "") -> Answer:
     """Prompt until ``read`` accepts the input without raising ``Stop``, and return the parsed value.
 
     Empty input is replaced by ``default``.

@@ -258,7 +258,7 @@ def _read_settings_and_keys(backup: Path) -> tuple[dict[str, str], bytes]:
                 settings.decode_env(archive.read(backups.SETTINGS), backups.SETTINGS)
             )
             return saved_settings, archive.read(backups.SIGN_IN)
-    except (BadZipFile, KeyError):
+    except BadZipFile, KeyError:
         raise Stop(
             "文件不完整，或不是备份，或含有多份备份。",
             "The file is incomplete, is not a backup, or contains more than one backup.",

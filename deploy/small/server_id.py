@@ -33,6 +33,6 @@ async def fetch_server_id(url: str, tls: ssl.SSLContext | None = None) -> str | 
             http.stream("GET", fresh_url) as response,
         ):
             server_id: str = response.headers.get(HEADER, "")
-    except (httpx.HTTPError, OSError, httpx.InvalidURL, UnicodeError):  # the last two: a redirect
+    except httpx.HTTPError, OSError, httpx.InvalidURL, UnicodeError:  # the last two: a redirect
         return None
     return server_id if _ID.fullmatch(server_id) else None

@@ -3,8 +3,6 @@
 ``asyncssh`` is imported lazily, because importing it starts a subprocess that searches for a library.
 """
 
-from __future__ import annotations
-
 import asyncio
 import re
 import secrets
@@ -12,16 +10,14 @@ from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import asdict, dataclass, field, fields
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import TYPE_CHECKING, Self, TypeVar
+from typing import Self
+
+lazy import asyncssh
 
 from deploy.small import standby
 from deploy.small.system import Stop
 
-if TYPE_CHECKING:
-    import asyncssh
-
 SFTP_TIMEOUT_SECONDS = 30
-Result = TypeVar("Result")
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,7 +56,6 @@ class SftpFolder:
 
     def put(self, file: Path) -> None:
         """Upload a file under a temporary name, and rename it when it is complete."""
-        import asyncssh
 
         async def upload(sftp: asyncssh.SFTPClient) -> None:
             draft = f"{file.name}.part"
@@ -115,9 +110,10 @@ class SftpFolder:
             finally:
                 self.delete(trial.name)
 
-    def _run_connected(self, job: Callable[[asyncssh.SFTPClient], Awaitable[Result]]) -> Result:
+    def _run_connected[Result](
+        self, job: Callable[[asyncssh.SFTPClient], Awaitable[Result]]
+    ) -> Result:
         """Connect to the server, and run ``job`` in the backup folder, which is created if needed."""
-        import asyncssh
 
         async def connected() -> Result:
             async with (
@@ -167,7 +163,6 @@ def _in_home(folder: str) -> str:
 
 def fetch_host_key(host: str, port: int) -> tuple[str, str]:
     """Fetch an SFTP server's host key and return ``(public key, fingerprint)``. Raises ``Stop`` on failure."""
-    import asyncssh
 
     async def fetch() -> asyncssh.SSHKey | None:
         async with asyncio.timeout(SFTP_TIMEOUT_SECONDS):

@@ -100,7 +100,7 @@ class TrustedKey:
         try:
             Ed25519PublicKey.from_public_bytes(self.public).verify(signature, text.encode())
             return _EPOCH + timedelta(seconds=seconds)
-        except (InvalidSignature, OverflowError):
+        except InvalidSignature, OverflowError:
             raise VerificationError(f"the signature of {self.name} is wrong") from None
 
 

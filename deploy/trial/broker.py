@@ -58,7 +58,7 @@ class RabbitNode:
         self,
         *,
         management: bool = False,
-        joins: "RabbitNode | None" = None,
+        joins: RabbitNode | None = None,
         log: Path | None = None,
     ) -> None:
         self._log = log

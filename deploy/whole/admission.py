@@ -102,7 +102,7 @@ class AdmissionControl:
             if not self._open_requests[visitor]:
                 del self._open_requests[visitor]
 
-    async def _admit(self, scope: Scope, visit: "_Visit", visitor: str) -> None:
+    async def _admit(self, scope: Scope, visit: _Visit, visitor: str) -> None:
         """Check the client's limits and buffer the body. Then answer from the cache, or run the app in a slot."""
         path = scope["path"].rstrip("\n")  # a route also matches its path with a trailing newline
         signs_in = scope["method"] == "POST" and path == f"{PREFIX}/authorize"

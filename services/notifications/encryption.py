@@ -30,12 +30,12 @@ class Keyring:
         self.former = Keyring(former_keys) if former_keys else None
 
     @classmethod
-    def parse(cls, text: str) -> "Keyring":
+    def parse(cls, text: str) -> Keyring:
         """Build a keyring from the comma-separated keys of a setting. Raise ``ValueError`` if a key is invalid."""
         return cls(parse_keys(text))
 
     @classmethod
-    def generate(cls) -> "Keyring":
+    def generate(cls) -> Keyring:
         """Generate a keyring with one random key."""
         return cls([secrets.token_bytes(KEY_BYTES)])
 
@@ -55,6 +55,6 @@ class Keyring:
         for cipher in self._ciphers:
             try:
                 return cipher.decrypt(nonce, ciphertext, row.encode())
-            except (InvalidTag, ValueError):  # ValueError: too short to be an encrypted value
+            except InvalidTag, ValueError:  # ValueError: too short to be an encrypted value
                 continue
         return None

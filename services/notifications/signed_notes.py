@@ -53,7 +53,7 @@ class NoteVerifier:
     key: bytes
 
     @classmethod
-    def parse(cls, text: str) -> "NoteVerifier":
+    def parse(cls, text: str) -> NoteVerifier:
         """Parse a public key in the ``name+id+key`` format. Raise ``ValueError`` if it is invalid."""
         try:
             name, key_id, encoded = text.split("+", 2)

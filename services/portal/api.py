@@ -139,17 +139,17 @@ class Api:
             if member and not visitor.roles:
                 self._headers[MEMBER_HEADER] = member
 
-    def as_public(self) -> "Api":
+    def as_public(self) -> Api:
         """Return the same API without a token. A complaint about the association must not reveal its sender."""
         return Api(self._http, Visitor(), self.language, self._notes)
 
-    def with_headers(self, headers: Mapping[str, str]) -> "Api":
+    def with_headers(self, headers: Mapping[str, str]) -> Api:
         """Return the same API, with these headers added to every request."""
         api = Api(self._http, self.visitor, self.language, self._notes)
         api._headers |= headers
         return api
 
-    def acting_for(self, member: str) -> "Api":
+    def acting_for(self, member: str) -> Api:
         """Return the same API for another member that the visitor represents."""
         visitor = replace(self.visitor, member=member, is_private=False)
         return Api(self._http, visitor, self.language, self._notes)

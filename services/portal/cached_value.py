@@ -3,18 +3,15 @@
 import asyncio
 import time
 from collections.abc import Awaitable, Callable
-from typing import Generic, TypeVar
 
 from services.portal.api import Refused
-
-T = TypeVar("T")
 
 CACHE_SECONDS = 60
 RETRY_SECONDS = 10
 WAIT_SECONDS = 2
 
 
-class CachedValue(Generic[T]):
+class CachedValue[T]:
     """A ``value`` that expires after ``seconds``, and stays until a newer one has been read.
 
     A read that fails is repeated after ``retry_seconds``.
@@ -37,7 +34,7 @@ class CachedValue(Generic[T]):
         try:
             async with asyncio.timeout(WAIT_SECONDS):
                 value = await read()
-        except (Refused, TimeoutError):
+        except Refused, TimeoutError:
             return
 
         if started_at >= self._known_at:  # otherwise a newer value was stored meanwhile

@@ -133,7 +133,7 @@ def _lacks_ca(query: dict[str, str]) -> bool:
 
     try:
         return not (Path.home() / ".postgresql" / "root.crt").exists()
-    except (RuntimeError, OSError):  # the user has no home folder, or cannot read it
+    except RuntimeError, OSError:  # the user has no home folder, or cannot read it
         return True
 
 

@@ -150,7 +150,7 @@ async def _connect(engine: AsyncEngine) -> AsyncConnection:
     """
     try:
         return await engine.connect()
-    except (ConnectionError, TimeoutError):
+    except ConnectionError, TimeoutError:
         raise
     except (OSError, DBAPIError, InternalClientError, PostgresError) as error:
         # OSError covers a missing socket file, no route to the host and an unknown host name.

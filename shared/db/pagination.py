@@ -1,14 +1,12 @@
 """SQL for keyset pagination. ``shared.http.lists.paging`` adds the cursors."""
 
 from functools import cached_property
-from typing import Any, TypeVar
+from typing import Any
 
 from sqlalchemy import ColumnElement, Row, Select, Text, bindparam, cast, tuple_
 
-S = TypeVar("S", bound=Select[*tuple[Any, ...]])
 
-
-def paginated(
+def paginated[S: Select[*tuple[Any, ...]]](
     statement: S, *columns: ColumnElement[Any], descending: bool = False, revision: str = ""
 ) -> S:
     """Order ``statement`` by ``columns`` and mark it for keyset pagination with ``Pager.page``.

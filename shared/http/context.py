@@ -1,6 +1,6 @@
 """The base request context for routes. Each service subclasses it to build its own response models."""
 
-from typing import Any, Protocol, Self, TypeVar
+from typing import Any, Protocol, Self
 
 from fastapi import Request, Response
 
@@ -14,16 +14,11 @@ from shared.http.writes.idempotency import REPLAYED, claimed_key
 from shared.kernel.actor import Actor, Issuer, Subject, member_of, subject_of
 from shared.settings import SuiteSettings
 
-V = TypeVar("V", bound=View)
-
 
 class HasUrl(Protocol):
     """A response model that has a ``url`` field."""
 
     url: str
-
-
-A = TypeVar("A", bound=HasUrl)
 
 
 class RequestContext:
@@ -72,17 +67,17 @@ class RequestContext:
         """The id of the member that the calling representative acts for. Raises NotFound for all other callers."""
         return member_of(self.actor)
 
-    def versioned(self, view: V, version: int) -> V:
+    def versioned[V: View](self, view: V, version: int) -> V:
         """Put the resource's ``version`` in the ``ETag`` header, for use in ``If-Match``, and return ``view``."""
         set_version(self._response, version)
         return view
 
-    def created(self, view: A) -> A:
+    def created[A: HasUrl](self, view: A) -> A:
         """Set the ``Location`` header to the URL of a newly created resource, and return its ``view``."""
         self._response.headers["Location"] = view.url
         return view
 
-    def no_store(self, view: V) -> V:
+    def no_store[V: View](self, view: V) -> V:
         """Set ``Cache-Control: no-store`` and return ``view``. Use this for responses that contain a secret."""
         self._response.headers["Cache-Control"] = "no-store"
         return view

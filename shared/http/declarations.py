@@ -5,11 +5,9 @@ Tests fail on any undeclared response, so the declarations cannot silently becom
 
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Any, TypeVar
+from typing import Any
 
 from shared.kernel.errors import Refusal
-
-F = TypeVar("F", bound=Callable[..., Any])
 
 
 @dataclass(frozen=True, slots=True)
@@ -23,7 +21,7 @@ class Declaration:
     runs_approved: bool = False
 
 
-def declares(
+def declares[F: Callable[..., Any]](
     *errors: type[Refusal],
     etag: bool = False,
     location: bool = False,

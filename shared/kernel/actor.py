@@ -71,7 +71,7 @@ class Subject:
         return f"{self.issuer} {self.sub}"
 
     @classmethod
-    def parse(cls, text: str) -> "Subject":
+    def parse(cls, text: str) -> Subject:
         """Parse the ``"<issuer> <sub>"`` format that ``str()`` produces. An issuer never contains a space."""
         issuer, _, sub = text.partition(" ")
         return cls(issuer, sub)

@@ -74,7 +74,7 @@ class DocumentNumber:
     serial: int
 
     @classmethod
-    def parse(cls, typed: str) -> "DocumentNumber":
+    def parse(cls, typed: str) -> DocumentNumber:
         """Parse a number as an officer typed it. Raise ``DocumentNumberIncomplete`` if it has no serial number."""
         text = _standard_form(typed)
         year, serial = _find_year_and_serial(text)

@@ -22,7 +22,7 @@ class FileType:
     def matches(self, content: bytes) -> bool:
         return re.match(self.signature, content, re.DOTALL) is not None and self.part in content
 
-    def holding(self, part: bytes, media_type: str, extension: str) -> "FileType":
+    def holding(self, part: bytes, media_type: str, extension: str) -> FileType:
         """Return the format of the files in this container that have ``part``."""
         return replace(self, media_type=media_type, extensions=(extension,), part=part)
 

@@ -72,7 +72,7 @@ def allows_utf8(header: str) -> bool:
     message["Content-Type"] = header
     try:
         parameters = message.get_params([])
-    except (TypeError, ValueError):  # malformed RFC 2231 parameter continuations
+    except TypeError, ValueError:  # malformed RFC 2231 parameter continuations
         return False
     return all(str(value).lower() == "utf-8" for name, value in parameters if name == "charset")
 

@@ -2,13 +2,9 @@
 
 from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from enum import StrEnum
-from typing import Generic, TypeVar
 
 from shared.kernel.errors import Conflict, Refusal
 from shared.kernel.text import Text
-
-S = TypeVar("S", bound=StrEnum)
-A = TypeVar("A", bound=StrEnum)
 
 
 class NotAllowedNow(Conflict):
@@ -41,7 +37,7 @@ SERVICE_ONLY: tuple[()] = ()
 """The value of ``Transition.by`` for an action that only the service itself takes."""
 
 
-class Transition(Generic[S, A]):
+class Transition[S: StrEnum, A: StrEnum]:
     """A row of a transition table.
 
     Attributes:
@@ -65,7 +61,7 @@ class Transition(Generic[S, A]):
         self.by = frozenset(by)
 
 
-class Lifecycle(Generic[S, A]):
+class Lifecycle[S: StrEnum, A: StrEnum]:
     """A state machine, defined by a transition table. The API lists ``allowed_actions`` in the order of its rows.
 
     Raises ``ValueError`` if an action has two targets from the same state, or if a state is unreachable.

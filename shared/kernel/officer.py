@@ -49,7 +49,7 @@ class Officer:
         """Check whether the officer is known to have at least one of ``roles``."""
         return not (self.roles or frozenset()).isdisjoint(roles)
 
-    def with_settings(self, roles_by_address: RolesByAddress) -> "Officer":
+    def with_settings(self, roles_by_address: RolesByAddress) -> Officer:
         """Return the officer with the ``GONGYUE_OFFICERS`` setting applied.
 
         Changes made in the portal take precedence until the person's entry in the setting changes.
@@ -64,7 +64,7 @@ class Officer:
             return self
         return replace(self, account=address, roles=roles_by_address[address], set_as=entry)
 
-    def differs_from(self, other: "Officer") -> bool:
+    def differs_from(self, other: Officer) -> bool:
         """Check whether ``other`` has a different sign-in account or different permissions."""
         return (
             self.account != other.account

@@ -10,11 +10,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, time, timedelta
 from functools import cache
-from typing import TYPE_CHECKING
 from zoneinfo import ZoneInfo
 
-if TYPE_CHECKING:
-    from holidays import HolidayBase
+lazy from holidays import HolidayBase, country_holidays
 
 OFFICE_OPENING_TIME = timedelta(hours=9)
 
@@ -96,10 +94,8 @@ def moved_end(end: datetime, moves: Mapping[date, date], zone: ZoneInfo) -> date
 
 
 @cache
-def official_holidays(country: str) -> "HolidayBase":
+def official_holidays(country: str) -> HolidayBase:
     """Return a country's public holidays, as far as the ``holidays`` package knows them."""
-    from holidays import country_holidays  # noqa: PLC0415 - few rulebooks use holidays
-
     return country_holidays(country)
 
 

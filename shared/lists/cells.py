@@ -81,7 +81,7 @@ class Cells(list[Cell]):
     heading = ""
 
     @classmethod
-    def of(cls, cells: Sequence[Cell]) -> "Cells":
+    def of(cls, cells: Sequence[Cell]) -> Cells:
         """Return a copy of ``cells``, with their attributes if they have any."""
         copy = cls(cells)
         if isinstance(cells, Cells):

@@ -110,7 +110,7 @@ class ListTable:
         places = (index for index, meaning in enumerate(self.meanings) if meaning in used)
         return sum(self.characters.get(index, 0) for index in places)
 
-    def without_columns(self, indexes: Collection[int]) -> "ListTable":
+    def without_columns(self, indexes: Collection[int]) -> ListTable:
         """Return a copy of the table in which these columns are not imported."""
         meanings = [
             "" if index in indexes else meaning for index, meaning in enumerate(self.meanings)
@@ -123,7 +123,7 @@ class ListTable:
             problems=(*_duplicates(meanings), *other_problems),
         )
 
-    def under_title(self, title: str) -> "ListTable":
+    def under_title(self, title: str) -> ListTable:
         """Return a copy of the table whose rows stand below ``title``, unless they have a heading of their own."""
         section = _Section([title])
 

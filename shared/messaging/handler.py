@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
 from itertools import groupby
-from typing import Any, TypeAlias
+from typing import Any
 
 from sqlalchemy import text
 
@@ -41,7 +41,7 @@ The retries span three days, because the cause may be another service that is do
 _DUE_AT = next_attempt_sql(1.2 * max(RETRY_SECONDS), "e")
 
 
-Aggregate: TypeAlias = tuple[str, str]
+type Aggregate = tuple[str, str]
 """The key of an aggregate: the publishing service and the aggregate id."""
 
 
@@ -195,7 +195,7 @@ class EventDispatcher:
             seconds: float | None = await db.value(_SECONDS_UNTIL_DUE)
         return seconds
 
-    async def _handle_batch(self, strategy: "_BatchStrategy") -> int:
+    async def _handle_batch(self, strategy: _BatchStrategy) -> int:
         """Lock the aggregates that have due events, pass their next events to ``strategy``, and return its count."""
         async with self._database.begin() as tx:
             claimed = await tx.rows(_CLAIM, aggregates=MAX_BATCH_AGGREGATES)

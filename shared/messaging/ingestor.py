@@ -166,7 +166,7 @@ class Ingestor:
                 await _store_as_handled(tx, events, self._dispatcher.unknown_types(events))
                 tx.wakes.add(Topic.TIMERS)
                 await self._dispatcher.dispatch(tx, events)
-        except (_Poison, _NotNext):
+        except _Poison, _NotNext:
             return False
         except DBAPIError as error:
             log.warning("events_not_handled_promptly", fault=type(driver_error(error)).__name__)

@@ -9,7 +9,7 @@ import contextlib
 import ssl
 from collections.abc import Awaitable, Callable, Collection, Sequence
 from functools import partial
-from typing import NamedTuple, TypeAlias, cast
+from typing import NamedTuple, cast
 from urllib.parse import parse_qsl, urlsplit
 
 import aio_pika
@@ -51,7 +51,7 @@ If a queue is deleted and immediately redeclared, the broker silently moves the 
 then has no event bindings or delivers nothing.
 """
 
-DeliveryQueue: TypeAlias = "asyncio.Queue[DeliveredMessage | BusUnavailable | None]"
+type DeliveryQueue = asyncio.Queue[DeliveredMessage | BusUnavailable | None]
 """A queue of delivered messages awaiting processing. An exception item ends the subscription, and None renews it.
 
 Hot paths use aiormq directly, because aio-pika's message objects would double their cost.
@@ -336,7 +336,7 @@ async def _connect(url: str) -> AbstractConnection:
             heartbeat=HEARTBEAT_SECONDS,
             ssl_context=_tls_with_own_ca(url),
         )
-    except (AuthenticationError, ProbableAuthenticationError):
+    except AuthenticationError, ProbableAuthenticationError:
         raise UserRefused("the broker refuses the user or its password (ACCESS_REFUSED)") from None
     except InvalidFrameError as error:
         if "Connection.OpenOk" not in str(error):  # aiormq does not pass on the broker's reason
@@ -447,7 +447,7 @@ async def _next_batch(arrived: DeliveryQueue, max_size: int) -> list[DeliveredMe
     return None
 
 
-def _outcome_so_far(task: "asyncio.Task[PublishResult]") -> PublishResult:
+def _outcome_so_far(task: asyncio.Task[PublishResult]) -> PublishResult:
     """Return the result of a finished publish. Cancel an unfinished one, whose result is unknown."""
     if task.done() and not task.cancelled() and task.exception() is None:
         return task.result()

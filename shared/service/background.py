@@ -113,7 +113,7 @@ class BackgroundRunner:
             idle.add(ServicePart.CONSUMER)
         return list(self._parts - idle)
 
-    async def __aenter__(self) -> "BackgroundRunner":
+    async def __aenter__(self) -> BackgroundRunner:
         """Start the background tasks of each part that this process runs."""
         start = self._supervisor.start
         name = self._service.name

@@ -316,7 +316,7 @@ def _from_json(line: str) -> ReplySlipQuestion | None:
         fields = {"kind": "text", "options": [], "multiple": False} | json.loads(line)
         text = fields.pop("text")
         kind = AnswerKind(fields.pop("kind"))
-    except (ValueError, KeyError, RecursionError):
+    except ValueError, KeyError, RecursionError:
         return None
 
     options = fields.pop("options")

@@ -41,7 +41,7 @@ async def measure(servers: Servers) -> Measured:
     bus = RabbitBus(servers.broker)
     counts: list[Count] = []
 
-    def compare(whose: str, found: Names, workload: "Workload") -> None:
+    def compare(whose: str, found: Names, workload: Workload) -> None:
         right = sum(found.get(member) == names for member, names in workload.names.items())
         counts.append(Count(f"{whose}: members as they should be", len(workload.names), right))
         counts.append(Count(f"{whose}: members", len(workload.names), len(found)))

@@ -42,7 +42,7 @@ class Member(Base):
     unreachable: Mapped[bool]
     created_at: Mapped[datetime]
     updated_at: Mapped[datetime]
-    periods: Mapped[list["Period"]] = relationship()
+    periods: Mapped[list[Period]] = relationship()
 
     allowed_actions: ClassVar[list[str]] = []
     announced_endings: ClassVar[list[str]] = []
@@ -127,8 +127,8 @@ class Matter(Base):
     head: Mapped[str]
     created_at: Mapped[datetime]
     updated_at: Mapped[datetime]
-    participants: Mapped[list["Participant"]] = relationship()
-    deadlines: Mapped[list["Deadline"]] = relationship()
+    participants: Mapped[list[Participant]] = relationship()
+    deadlines: Mapped[list[Deadline]] = relationship()
 
     object: ClassVar[str] = "violation_case"
     allowed_actions: ClassVar[list[str]] = ["extension"]

@@ -2,9 +2,6 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable
-from typing import TypeVar
-
-T = TypeVar("T")
 
 POLL_SECONDS = 0.02
 BACKOFF_FRACTION = 0.05
@@ -15,7 +12,7 @@ work.
 MAX_POLL_SECONDS = 1.0
 
 
-async def eventually(probe: Callable[[], Awaitable[T]], *, within: float = 60) -> T:
+async def eventually[T](probe: Callable[[], Awaitable[T]], *, within: float = 60) -> T:
     """Call ``probe`` until its result is truthy, and return the result. Fail the test after ``within`` seconds.
 
     Each poll counts as at most one second, so that a stalled machine does not fail the test.

@@ -59,7 +59,7 @@ async def read_response(reader: asyncio.StreamReader) -> RawResponse | None:
         pairs = (line.partition(":") for line in head[1:] if line)
         headers = {name.lower(): value.strip() for name, _, value in pairs}
         body = await reader.readexactly(int(headers.get("content-length", 0)))
-    except (asyncio.IncompleteReadError, ConnectionError):
+    except asyncio.IncompleteReadError, ConnectionError:
         return None
     return RawResponse(int(head[0].split()[1]), headers, body)
 

@@ -65,7 +65,7 @@ def _with_libraries(candidates: Sequence[str]) -> list[str]:
         command = ["apt-get", "install", "--simulate", "--no-install-recommends", package]
         try:
             plan = subprocess.run(command, check=True, capture_output=True, text=True).stdout
-        except (OSError, subprocess.CalledProcessError):
+        except OSError, subprocess.CalledProcessError:
             continue
         return [package, *_NEW_LIBRARY.findall(plan)]
     raise ToolMissing(f"apt knows none of {', '.join(candidates)}")
@@ -79,5 +79,5 @@ def _unpack(packages: Sequence[str]) -> None:
         for package in FOLDER.glob("*.deb"):
             subprocess.run(["dpkg", "-x", package, FOLDER], check=True, capture_output=True)
             package.unlink()
-    except (OSError, subprocess.CalledProcessError):
+    except OSError, subprocess.CalledProcessError:
         raise ToolMissing("the packages cannot be downloaded") from None

@@ -154,7 +154,7 @@ class ListedDraftOut(View):
     updated_at: datetime
 
     @classmethod
-    def of(cls, row: Any, url: str) -> "ListedDraftOut":
+    def of(cls, row: Any, url: str) -> ListedDraftOut:
         """Build the list item from a draft's database row. ``url`` is the base URL of the service."""
         return cls(
             id=row.id,

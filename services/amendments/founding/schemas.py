@@ -144,7 +144,7 @@ class NamedUnitOut(View):
     contact_email: str
 
     @classmethod
-    def of(cls, unit: InitiatingUnit) -> "NamedUnitOut":
+    def of(cls, unit: InitiatingUnit) -> NamedUnitOut:
         return cls.model_validate(
             {
                 **unit.particulars,
@@ -202,7 +202,7 @@ class FoundingOut(View):
     @classmethod
     def of(
         cls, founding: Founding, actor: Actor, today: date, doubts: Sequence[Doubt] = ()
-    ) -> "FoundingOut":
+    ) -> FoundingOut:
         """Build the response for ``actor``. Only a secretary sees the units' e-mail addresses and details."""
         return cls(
             version=founding.version,

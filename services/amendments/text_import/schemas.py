@@ -173,7 +173,7 @@ class ExtractionOut(View):
     warnings: list[ExtractionWarningOut]
 
     @classmethod
-    def of(cls, extraction: Extraction) -> "ExtractionOut":
+    def of(cls, extraction: Extraction) -> ExtractionOut:
         warnings = [
             ExtractionWarningOut(code=code, message=WordingOut(zh=text.zh, en=text.en))
             for code, text in WARNINGS.items()
@@ -202,7 +202,7 @@ class LineWarningOut(View):
     message: WordingOut
 
     @classmethod
-    def of(cls, line: int, code: str) -> "LineWarningOut":
+    def of(cls, line: int, code: str) -> LineWarningOut:
         text = PublishedTextUnreadable.reasons[code]
         return cls(line=line, code=code, message=WordingOut(zh=text.zh, en=text.en))
 
@@ -288,7 +288,7 @@ class ImportedOut(View):
     ] = ()
 
     @classmethod
-    def of(cls, imported: TextImportResult, url: str, *, dry_run: bool) -> "ImportedOut":
+    def of(cls, imported: TextImportResult, url: str, *, dry_run: bool) -> ImportedOut:
         """Build the response, with the counts and the outline by which the secretary checks the import."""
         version = imported.version
         parsed = imported.published

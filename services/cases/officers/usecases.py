@@ -7,7 +7,7 @@ see its disputes. Deadlines do not change when a stand-in takes over a matter.
 from collections.abc import Sequence
 from dataclasses import replace
 from hashlib import sha256
-from typing import Any, Literal, TypeVar
+from typing import Any, Literal
 
 from sqlalchemy import Row
 
@@ -218,10 +218,7 @@ async def recuse_after_assignment(
         await recuse_from_unit(tx, subject, unit, kinds, f"assigned to a {procedure.name}")
 
 
-T = TypeVar("T", bound=Takeover)
-
-
-def with_takeover_details(
+def with_takeover_details[T: Takeover](
     content: EntryContent[T], matter: Matter, capacity: Capacity, by: Subject
 ) -> EntryContent[T]:
     """Return an assignment's docket content, with the previous and the new officer added if it replaces a colleague."""

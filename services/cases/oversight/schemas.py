@@ -197,7 +197,7 @@ class OversightReportOut(View):
     ]
 
     @classmethod
-    def of(cls, row: Any) -> "OversightReportOut":
+    def of(cls, row: Any) -> OversightReportOut:
         sealed = base64.b64encode(row.sealed).decode()
         return cls.from_row(row, reply_key=row.reply_key.hex(), sealed=sealed)
 

@@ -379,7 +379,7 @@ class ParticularsOut(View):
     unreachable: bool
 
     @classmethod
-    def of(cls, particulars: Particulars) -> "ParticularsOut":
+    def of(cls, particulars: Particulars) -> ParticularsOut:
         return cls.from_row(particulars, sectors=list(particulars.sectors))
 
 
@@ -399,7 +399,7 @@ class SignedTextOut(View):
     text_digest: str
 
     @classmethod
-    def of(cls, signed: SignedText | None) -> "SignedTextOut | None":
+    def of(cls, signed: SignedText | None) -> SignedTextOut | None:
         """Build the response model, or return None if no signed text was recorded."""
         return cls.from_row(signed) if signed else None
 

@@ -1,7 +1,7 @@
 """Routes under ``/v1/register`` and ``/v1/bulletins``: register summary, public changes, bulletins and errata."""
 
 from datetime import date, datetime
-from typing import Annotated, Any, Literal, TypeVar
+from typing import Annotated, Any, Literal
 
 from fastapi import APIRouter, Depends, Header, Path, Query, Response
 from pydantic import Field
@@ -205,7 +205,6 @@ async def read_caller(ctx: CurrentContext) -> CallerOut:
 
 router = APIRouter(prefix="/v1/bulletins", tags=["bulletins"], route_class=ServiceRoute)
 
-T = TypeVar("T", bound=View)
 
 Number = Annotated[int, Path(ge=1, lt=2**31)]
 
@@ -336,7 +335,7 @@ def _bulletin(row: Row[Any], url: str) -> BulletinOut:
     return _edition_view(BulletinOut, row, url, movements=movements, errata=row.errata)
 
 
-def _edition_view(model: type[T], row: Row[Any], url: str, **extra_fields: Any) -> T:
+def _edition_view[T: View](model: type[T], row: Row[Any], url: str, **extra_fields: Any) -> T:
     edition: Edition = row.content
     return model.from_row(
         edition,

@@ -186,7 +186,7 @@ async def get_import(db: Reader, import_id: str) -> Row[Any]:
 _JOB = select(imports).where(imports.c.id == bindparam("id"))
 
 
-async def get_stopped_job(tx: Transaction, import_id: str) -> "ImportJob":
+async def get_stopped_job(tx: Transaction, import_id: str) -> ImportJob:
     """Return an import that has written nothing and still has its file. Raises ``ImportFileGone``."""
     row = row_or_404(await tx.row(_JOB, id=import_id))
     if row.file is None or row.finished_at is None or row.status == "done":
@@ -194,7 +194,7 @@ async def get_stopped_job(tx: Transaction, import_id: str) -> "ImportJob":
     return from_row(ImportJob, row)
 
 
-async def get_unknown_rows(tx: Transaction, import_id: str) -> tuple["ImportJob", list[int]]:
+async def get_unknown_rows(tx: Transaction, import_id: str) -> tuple[ImportJob, list[int]]:
     """Return a finished list of changes, and the positions of its rows that are not in the register.
 
     Raises ``NoUnknownRows`` or ``ImportFileGone``.

@@ -3,7 +3,7 @@
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from http import HTTPStatus
-from typing import Any, Literal, TypeVar
+from typing import Any, Literal
 from urllib.parse import quote
 
 import httpx
@@ -14,8 +14,6 @@ from services.portal.api import Api, Refused
 from services.portal.client.models import Items, Listing, Model, Versioned
 from shared.http.responses.files import BYTES
 
-M = TypeVar("M", bound=Model)
-T = TypeVar("T")
 Method = Literal["POST", "PUT", "PATCH", "DELETE"]
 Body = Mapping[str, Any] | BaseModel | bytes | None
 
@@ -40,10 +38,10 @@ class Endpoints:
     def __init__(self, api: Api) -> None:
         self._api = api
 
-    async def _get(self, model: type[M], *path: str | int, **query: Any) -> M:
+    async def _get[M: Model](self, model: type[M], *path: str | int, **query: Any) -> M:
         return parse(model, await self._request("GET", *path, **query))
 
-    async def _send(
+    async def _send[M: Model](
         self, method: Method, model: type[M], *path: str | int, body: Body = None, **query: Any
     ) -> M:
         return parse(model, await self._request(method, *path, body=body, **query))
@@ -80,7 +78,7 @@ class Endpoints:
         return response
 
 
-def parse(model: type[M], response: httpx.Response) -> M:
+def parse[M: Model](model: type[M], response: httpx.Response) -> M:
     """Validate the JSON body of a response."""
     parsed = model.model_validate_json(response.content)
     if issubclass(model, Versioned):
@@ -98,7 +96,7 @@ def path_of(url: str) -> str:
     return url.partition("/v1/")[2]
 
 
-async def all_pages(read: Callable[[str | None], Awaitable[Listing[T]]]) -> list[T]:
+async def all_pages[T](read: Callable[[str | None], Awaitable[Listing[T]]]) -> list[T]:
     """Collect a whole list. ``read`` takes a cursor."""
     page = await read(None)
     items = list(page.items)
@@ -114,7 +112,7 @@ class OptionalCalls:
     failed = False
     is_token_rejected = False
 
-    async def __call__(self, call: Awaitable[T]) -> T | None:
+    async def __call__[T](self, call: Awaitable[T]) -> T | None:
         """Return the result, or None if the visitor may not see it or the service is unavailable."""
         try:
             async with asyncio.timeout(OPTIONAL_TIMEOUT_SECONDS):
@@ -128,7 +126,7 @@ class OptionalCalls:
                 self.is_token_rejected = True
         return None
 
-    async def items(self, call: Awaitable[Items[T]]) -> list[T]:
+    async def items[T](self, call: Awaitable[Items[T]]) -> list[T]:
         """Return the items of a list, or an empty list."""
         listing = await self(call)
         return listing.items if listing else []

@@ -34,7 +34,7 @@ class Purpose(Enum):
     """The visitor wants to sign in."""
 
     @classmethod
-    def of(cls, state_id: str) -> "Purpose":
+    def of(cls, state_id: str) -> Purpose:
         return next(purpose for purpose in cls if state_id.startswith(purpose.value))
 
 
@@ -50,7 +50,7 @@ class State:
     to: str = ""
 
     @classmethod
-    def parse(cls, text: str) -> "State":
+    def parse(cls, text: str) -> State:
         id, _, to = text.partition(".")
         purpose = Purpose.of(id)
         return cls(id.removeprefix(purpose.value), purpose, decode_address(to))
@@ -74,7 +74,7 @@ class Attempt:
     started_at: int
 
     @classmethod
-    def start(cls, state: State, to: str) -> "Attempt":
+    def start(cls, state: State, to: str) -> Attempt:
         return cls(state.id, secrets.token_urlsafe(48), to, time.time_ns())
 
     @property

@@ -34,7 +34,7 @@ class StatementForm(DisclosureForm):
     def statement(self) -> Statement:
         return self.statement_of(self.text.value, self.documents.attachments)
 
-    def label_text(self, step: "StatementStep") -> None:
+    def label_text(self, step: StatementStep) -> None:
         self.text.label.text = step.label
         self.text.description = step.hint
 

@@ -72,7 +72,7 @@ class Field(wtforms.Field):
     def describe(self, entered: Any) -> str:
         return str(entered or "")
 
-    def take_over(self, other: "Field") -> None:
+    def take_over(self, other: Field) -> None:
         self.data = other.data
         self.raw_data = None
         self.process_errors = []

@@ -73,13 +73,13 @@ class IndexedFormData(FormData):
         matches = map(row.match, self.names_starting_with(path[0]))
         return len({match[0] for match in matches if match})
 
-    def rows_of(self, field_name: str) -> "IndexedFormData":
+    def rows_of(self, field_name: str) -> IndexedFormData:
         """Return only the fields in the rows of a repeated field."""
         row = _row_pattern([field_name])
         names = filter(row.match, self.names_starting_with(field_name))
         return IndexedFormData((name, value) for name in names for value in self.getlist(name))
 
-    def without_row(self, row_name: str) -> "IndexedFormData":
+    def without_row(self, row_name: str) -> IndexedFormData:
         prefix = f"{row_name}-"
         return IndexedFormData(
             (name, value) for name, value in self.multi_items() if not name.startswith(prefix)
@@ -140,7 +140,7 @@ async def _parse_multipart(request: Request, limits: FormLimits) -> FormData:
             raise UnreadableForm(error.detail) from None
 
 
-async def _in_pieces(request: Request) -> AsyncGenerator[Message, None]:
+async def _in_pieces(request: Request) -> AsyncGenerator[Message]:
     """Yield the body as small ASGI messages, and let other requests run between them."""
     async for chunk in request.stream():
         for start in range(0, len(chunk), _PIECE_BYTES):

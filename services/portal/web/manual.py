@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from functools import cache
 
 from markupsafe import Markup
+lazy from markdown_it import MarkdownIt
 
 from services.portal.web.menu import MENU, menu_for
 from services.portal.web.templating import PORTAL
@@ -94,8 +95,6 @@ def passages(language: str) -> Iterator[tuple[str, str, str]]:
 
 def _render(text: str) -> Chapter:
     """Render one chapter's Markdown, whose first line is the title, and give each heading an id."""
-    from markdown_it import MarkdownIt  # noqa: PLC0415 - most processes never show Help
-
     title, _, body = text.partition("\n")
     markdown = MarkdownIt().enable("table")
     tokens = markdown.parse(body)

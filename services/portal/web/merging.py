@@ -74,7 +74,7 @@ def _parse_digests(digests: str) -> dict[str, str] | None:
     """Return the digests by field name, or None if the form has none or they are malformed."""
     try:
         return dict(json.loads(digests))
-    except (ValueError, TypeError):
+    except ValueError, TypeError:
         return None
 
 

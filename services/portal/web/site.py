@@ -5,7 +5,7 @@ from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime
 from pathlib import Path
-from typing import Any, Generic, TypeVar
+from typing import Any
 from zoneinfo import ZoneInfo
 
 import httpx
@@ -30,7 +30,6 @@ from services.portal.web.citations import (
 )
 from shared.http.load.export_cache import ExportCache
 
-T = TypeVar("T")
 People = Sequence[tuple[str, str, str]]
 
 MAX_CHARTS = 32
@@ -39,7 +38,7 @@ CITATION_RETRY_SECONDS = 2
 """How long a text that could not be read is not requested for citations. A list would request it for each row."""
 
 
-class _VersionCache(Generic[T]):
+class _VersionCache[T]:
     """A cache that holds each version for a minute, or longer while the service is down. None is today's version."""
 
     def __init__(self, read: Callable[[int | None], Awaitable[T]]) -> None:

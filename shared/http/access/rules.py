@@ -32,7 +32,7 @@ NO_MEMBER = "none"
 _MEMBER_HEADER_DESCRIPTION = "The id of the member that you are acting for, as listed by `GET /v1/mandates`. If the header is omitted, you act for the only member that you represent"
 
 
-def member_parameter(access: "Access") -> dict[str, Any]:
+def member_parameter(access: Access) -> dict[str, Any]:
     """Return the OpenAPI parameter object for the ``Gongyue-Member`` header."""
     as_person = f", or as a private person if you represent none. Send `{NO_MEMBER}` to act as a private person even though you represent a member"
     return {
@@ -112,7 +112,7 @@ class Access:
     former: bool = False
     earlier: bool = False
     after_exit: bool = False
-    seen_by: "Access | None" = None
+    seen_by: Access | None = None
 
     @property
     def former_level(self) -> FormerMemberAccess:
@@ -194,7 +194,7 @@ class Access:
             return False
         try:
             await self.seen_by.check(request, actor, represented)
-        except (Forbidden, NotFound, SignInRequired, MemberNotNamed):
+        except Forbidden, NotFound, SignInRequired, MemberNotNamed:
             return False
         return True
 

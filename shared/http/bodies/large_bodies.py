@@ -6,15 +6,13 @@ errors.
 
 import asyncio
 from functools import cache
-from typing import Annotated, Any, TypeVar
+from typing import Annotated, Any
 
 from fastapi.exceptions import RequestValidationError
 from pydantic import TypeAdapter, ValidationError
 
 from shared.http.errors.problems import MAX_REPORTED_ERRORS
 from shared.http.errors.validation import fields_of
-
-T = TypeVar("T")
 
 
 def cut_invalid_lists(model: Any, parsed_body: object) -> None:
@@ -30,7 +28,7 @@ def cut_invalid_lists(model: Any, parsed_body: object) -> None:
                 )
 
 
-async def validate_list_in_thread(adapter: TypeAdapter[T], name: str, given: Any) -> T:
+async def validate_list_in_thread[T](adapter: TypeAdapter[T], name: str, given: Any) -> T:
     """Validate the request body's list field ``name`` in a worker thread. Raises RequestValidationError.
 
     Use this for a list that can contain tens of thousands of values, and declare the field with ``SkipValidation``.

@@ -419,7 +419,7 @@ def _segments_in_body(path: Sequence[int | str], body: Any) -> Iterator[int | st
     for number, segment in enumerate(path, 1):
         try:
             body = body[segment]
-        except (TypeError, KeyError, IndexError):
+        except TypeError, KeyError, IndexError:
             is_missing_field = number == len(path) and isinstance(body, dict)
             if not is_missing_field:
                 continue

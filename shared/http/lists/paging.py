@@ -7,7 +7,7 @@ import hmac
 import json
 from collections.abc import Callable, Sequence
 from functools import lru_cache
-from typing import Annotated, Any, Generic, TypeVar
+from typing import Annotated, Any
 
 from fastapi import Depends, Query, Request
 from pydantic import BaseModel, ConfigDict, Field
@@ -26,12 +26,11 @@ MAX_PAGE_SIZE = 200
 MAX_SPREADSHEET_ROWS = 100_000
 MAC_BYTES = 16
 
-T = TypeVar("T")
 
 _keyset_of = lru_cache(CACHED_STATEMENTS)(Keyset)
 
 
-class Page(BaseModel, Generic[T]):
+class Page[T](BaseModel):
     """A page of results. `next_cursor` is null on the last page."""
 
     model_config = ConfigDict(extra="forbid")
@@ -54,7 +53,7 @@ class Pager:
         self._key = key
         self._bound_to = bound_to
 
-    async def page(
+    async def page[T](
         self,
         db: Reader,
         statement: Select[Any],

@@ -8,7 +8,7 @@ import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from contextlib import suppress
 from contextvars import Context
-from typing import Any, TypeVar
+from typing import Any
 
 from shared.db.database import Database
 from shared.db.transaction import Transaction
@@ -18,9 +18,7 @@ from shared.kernel.errors import Refusal
 BATCH_SIZE = 1_000
 MAX_QUEUED_ACTIONS = 10_000
 
-A = TypeVar("A")
-R = TypeVar("R")
-BatchWriter = Callable[[Transaction, str, Sequence[A]], Awaitable[Sequence[R | Refusal]]]
+type BatchWriter[A, R] = Callable[[Transaction, str, Sequence[A]], Awaitable[Sequence[R | Refusal]]]
 """A function that writes a batch of actions on one resource, in order, and returns a result or an error for each."""
 
 _QueuedAction = tuple[Any, "asyncio.Future[Any]"]
@@ -34,7 +32,7 @@ class GroupCommit:
         self._queues: dict[tuple[BatchWriter[Any, Any], str], list[_QueuedAction]] = {}
         self._writers: set[asyncio.Task[None]] = set()
 
-    async def submit(self, write: BatchWriter[A, R], resource_id: str, act: A) -> R:
+    async def submit[A, R](self, write: BatchWriter[A, R], resource_id: str, act: A) -> R:
         """Queue an action for the resource's next batch, and return its result once the batch has been committed.
 
         Raises the error that ``write`` returns for the action, or Unavailable if the queue is full.

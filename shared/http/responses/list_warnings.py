@@ -40,7 +40,7 @@ class ListWarningOut(View):
     ]
 
     @classmethod
-    def of(cls, doubt: Doubt, sheet: str | None = None) -> "ListWarningOut":
+    def of(cls, doubt: Doubt, sheet: str | None = None) -> ListWarningOut:
         """Build the response for a warning or question about an uploaded list, with the user's answer if there is one."""
         zh, en = explain_doubt(doubt)
         # `place` combines the sheet and the line. It has line 0 for a whole sheet, and no line for a hidden column.

@@ -7,6 +7,8 @@ from decimal import Decimal
 from itertools import chain
 from typing import Any
 
+lazy from xlsxwriter import Workbook
+
 from shared.kernel.formulas import FORMULA_STARTS
 from shared.kernel.text import clean_text
 
@@ -55,8 +57,6 @@ def as_workbook(sheets: Mapping[str, SheetContents], wide: int = 0, width: int =
     The first ``wide`` columns are set to ``width`` for readability and formatted as text, so that values typed into
     them stay text too.
     """
-    from xlsxwriter import Workbook  # noqa: PLC0415 - loaded on first use
-
     out = io.BytesIO()
     with Workbook(out, {"in_memory": True}) as book:
         text_format = book.add_format({"num_format": TEXT_FORMAT})

@@ -69,7 +69,7 @@ class SubjectOut(View):
     sub: str
 
     @classmethod
-    def of(cls, subject: Subject) -> "SubjectOut":
+    def of(cls, subject: Subject) -> SubjectOut:
         return cls(issuer=subject.issuer, sub=subject.sub)
 
 
@@ -81,7 +81,7 @@ class BasisOut(View):
     rulebook_version: int
 
     @classmethod
-    def of(cls, basis: Basis) -> "BasisOut":
+    def of(cls, basis: Basis) -> BasisOut:
         return cls(rule=basis.rule, article=basis.article, rulebook_version=basis.rulebook_version)
 
 

@@ -28,7 +28,7 @@ class WithheldOut(View):
     who_can: SentenceOut
 
     @classmethod
-    def all_of(cls, withheld: Withheld) -> "list[WithheldOut]":
+    def all_of(cls, withheld: Withheld) -> list[WithheldOut]:
         """Convert a mapping of barred actions and their errors to a list of response models."""
         return [
             cls(action=action, **_describe_refusal(refusal)) for action, refusal in withheld.items()

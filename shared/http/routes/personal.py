@@ -54,7 +54,7 @@ class PlaceOut(View):
     ] = ()
 
     @classmethod
-    def of(cls, finding: PersonalDataFinding, url: str) -> "PlaceOut":
+    def of(cls, finding: PersonalDataFinding, url: str) -> PlaceOut:
         """Build the response model from a ``PersonalDataFinding``. ``url`` is the public base URL."""
         explanation = RETENTION_EXPLANATIONS[finding.kept_because] if finding.kept_because else None
         return cls(

@@ -5,14 +5,14 @@ import math
 import ssl
 from collections import Counter
 from collections.abc import Callable, Collection, Mapping
-from typing import TYPE_CHECKING, Any, Final, Literal
+from typing import Any, Final, Literal
+
+lazy import httpx
+lazy from cryptography.hazmat.primitives.asymmetric.rsa import RSAPublicKey
+lazy from jwt import PyJWK, PyJWTError
 
 from shared.http.strict import parse_json
 from shared.logs import get_logger
-
-if TYPE_CHECKING:
-    import httpx
-    from jwt import PyJWK
 
 log = get_logger(__name__)
 
@@ -39,7 +39,7 @@ class NoKeys(ConnectionError):
     """A token cannot be verified, because the issuer's keys were never fetched or are more than a day old."""
 
 
-def read_keys(response: bytes, algorithms: Collection[Algorithm]) -> "dict[KeyName, PyJWK]":
+def read_keys(response: bytes, algorithms: Collection[Algorithm]) -> dict[KeyName, PyJWK]:
     """Parse a JWKS document and return its usable public keys, indexed by ``(kid, algorithm)``.
 
     Each key is bound to one algorithm, and keys for different algorithms can share a ``kid``.
@@ -77,11 +77,8 @@ def read_keys(response: bytes, algorithms: Collection[Algorithm]) -> "dict[KeyNa
     return keys
 
 
-def _public_key(entry: dict[str, Any], algorithms: Collection[Algorithm]) -> "PyJWK | None":
+def _public_key(entry: dict[str, Any], algorithms: Collection[Algorithm]) -> PyJWK | None:
     """Return the public key in a JWKS entry, or None if it is not safe for verifying signatures with ``algorithms``."""
-    from cryptography.hazmat.primitives.asymmetric.rsa import RSAPublicKey  # noqa: PLC0415 - lazy, like PyJWT
-    from jwt import PyJWK, PyJWTError  # noqa: PLC0415 - loaded on first use
-
     algorithm = _algorithm_of(entry)
     is_suitable = (
         algorithm in algorithms
@@ -125,7 +122,7 @@ class IssuerKeys:
         url: str,
         algorithms: Collection[Algorithm],
         machine_clock: Callable[[], float],
-        transport: "httpx.AsyncBaseTransport | None",
+        transport: httpx.AsyncBaseTransport | None,
         tls: ssl.SSLContext | None,
     ) -> None:
         self._url = url
@@ -138,7 +135,7 @@ class IssuerKeys:
         self._tried_at = -math.inf
         self._fetching = asyncio.Lock()
 
-    async def find(self, name: KeyName) -> "PyJWK | None":
+    async def find(self, name: KeyName) -> PyJWK | None:
         """Return the issuer's key with this ``(kid, algorithm)``, or None if there is no such usable key. Raises
         NoKeys.
         """
@@ -172,12 +169,10 @@ class IssuerKeys:
 
 async def fetch_key_set(
     url: str,
-    transport: "httpx.AsyncBaseTransport | None" = None,
+    transport: httpx.AsyncBaseTransport | None = None,
     tls: ssl.SSLContext | None = None,
 ) -> bytes:
     """Download and return the raw JWKS document at ``url``. Raises BadKeySet, TimeoutError or HTTPError."""
-    import httpx  # noqa: PLC0415 - httpx also imports its CLI, and some processes never verify a token
-
     # No compression: a small compressed response could expand to a very large one.
     headers = {"Accept-Encoding": "identity"}
     body = bytearray()

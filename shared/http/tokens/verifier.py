@@ -5,19 +5,19 @@ import re
 import ssl
 import time
 from collections.abc import Callable, Collection
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from cachetools import LRUCache
 from pydantic import BaseModel, ConfigDict
+lazy import httpx
+lazy import jwt
+lazy from jwt.types import Options
+lazy from jwt.utils import base64url_decode
 
 from shared.http.strict import SUB_LENGTH, Sub, parse_json
 from shared.http.tokens.jwks import Algorithm, IssuerKeys, KeyName, NoKeys
 from shared.kernel.actor import TOKEN_ROLES, Actor, Issuer, Role, Subject
 from shared.kernel.headers import media_type_in
-
-if TYPE_CHECKING:
-    import httpx
-    from jwt.types import Options
 
 TOKEN_BYTES = 8 * 1024
 LEEWAY_SECONDS = 30
@@ -27,7 +27,7 @@ ALGORITHMS: Final[tuple[Algorithm, ...]] = ("EdDSA", "ES256", "RS256")
 _COMPACT: Final = re.compile(r"([\w-]+)\.([\w-]+)\.[\w-]+", re.ASCII)
 
 # PyJWT always uses the system clock. TokenVerifier checks these claims itself, against its own clock.
-_OPTIONS: "Final[Options]" = {
+_OPTIONS: Final[Options] = {
     "require": ["exp", "iat", "iss", "aud", "sub"],
     "verify_exp": False,
     "verify_iat": False,
@@ -75,7 +75,7 @@ class TokenVerifier:
         roles_claim: str,
         algorithms: Collection[Algorithm] = ALGORITHMS,
         machine_clock: Callable[[], float] = time.time,
-        transport: "httpx.AsyncBaseTransport | None" = None,
+        transport: httpx.AsyncBaseTransport | None = None,
         tls: ssl.SSLContext | None = None,
     ) -> None:
         self._issuer = issuer
@@ -105,7 +105,7 @@ class TokenVerifier:
         try:
             digest = hashlib.sha256(token.encode()).digest()
             return self._cached_actor(digest) or await self._verify_and_cache(token, digest)
-        except (BadToken, NoKeys):
+        except BadToken, NoKeys:
             raise
         except Exception as error:
             raise BadToken(type(error).__name__) from None
@@ -119,9 +119,6 @@ class TokenVerifier:
 
     async def _verify_and_cache(self, token: str, digest: bytes) -> Actor:
         """Check a token's format, signature and claims. Return its caller, who is cached under ``digest``."""
-        import jwt  # noqa: PLC0415 - loaded on first use
-        from jwt.utils import base64url_decode  # noqa: PLC0415
-
         parts = _COMPACT.fullmatch(token) if len(token) <= TOKEN_BYTES else None
         if parts is None:
             raise BadToken("not a compact JWT of at most 8 KiB")

@@ -108,7 +108,7 @@ class LimitedArchive(ZipFile):
     def _part(self, name: str | ZipInfo) -> ZipInfo:
         return name if isinstance(name, ZipInfo) else self.getinfo(name)
 
-    def _measure(self, part: ZipInfo, scan: "_Scan") -> Outline:
+    def _measure(self, part: ZipInfo, scan: _Scan) -> Outline:
         with super().open(part) as source:
             return scan.outline(source)
 

@@ -12,7 +12,7 @@ from functools import cache, partial
 from io import BytesIO
 from os import sysconf
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 from zipfile import ZipFile
 
 import httpx
@@ -25,8 +25,6 @@ from shared.kernel.actor import TOKEN_ROLES, Role
 from tests.bench.growth.installation import ISSUER, Installation, account
 from tests.bench.growth.office import GUEST
 from tests.bench.growth.pages import LANGUAGE
-
-T = TypeVar("T")
 
 ROLES = ("public", "guest", "member", *sorted(role.value for role in TOKEN_ROLES))
 TOKEN_SECONDS = 300
@@ -55,12 +53,12 @@ class Cost:
         return self.python_ms + self.postgres_ms
 
     @classmethod
-    def least(cls, costs: Sequence["Cost"]) -> "Cost":
+    def least(cls, costs: Sequence[Cost]) -> Cost:
         """Return the least of each figure. Other load and expired caches only ever add to a figure."""
         return cls(*map(min, zip(*map(astuple, costs), strict=True)))
 
     @classmethod
-    def median(cls, costs: Sequence["Cost"]) -> "Cost":
+    def median(cls, costs: Sequence[Cost]) -> Cost:
         return cls(*map(statistics.median_low, zip(*map(astuple, costs), strict=True)))
 
 
@@ -91,7 +89,7 @@ class Meter:
         http.cookies.clear()
         return response, replace(cost, size=_size_of(response.content))
 
-    async def measure(
+    async def measure[T](
         self, send: Callable[[], Awaitable[T]], *, with_events: bool = False
     ) -> tuple[T, Cost]:
         """Return the result and the cost of ``send``, optionally until its events have been handled."""

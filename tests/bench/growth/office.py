@@ -3,7 +3,7 @@
 import asyncio
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 from datetime import timedelta
-from typing import Any, TypeVar
+from typing import Any
 
 from deploy.demo.caller import Caller, path_of
 from deploy.trial.clock import ClockedService, TestClock
@@ -13,7 +13,6 @@ from tests.bench.growth.installation import ISSUER, Installation, account
 from tests.support.eventually import eventually
 from tests.support.postgres import raw_connection
 
-T = TypeVar("T")
 Record = dict[str, Any]
 
 GUEST = "dev:guest"
@@ -87,7 +86,7 @@ class GrowthClients:
         paths = (one if isinstance(one, str) else path_of(one) for one in records)
         self.samples += [path.removeprefix("/v1") for path in paths]
 
-    async def repeat(self, usual: int, create: Callable[[int], Awaitable[T]]) -> list[T]:
+    async def repeat[T](self, usual: int, create: Callable[[int], Awaitable[T]]) -> list[T]:
         """Call ``create`` with each number below ``usual`` times the scale."""
         return await each(range(usual * self.scale), create)
 
@@ -129,7 +128,7 @@ class GrowthClients:
         )
 
 
-async def each(numbers: Iterable[int], act: Callable[[int], Awaitable[T]]) -> list[T]:
+async def each[T](numbers: Iterable[int], act: Callable[[int], Awaitable[T]]) -> list[T]:
     """Call ``act`` for each number, a few at a time, and return the results in order."""
     slots = asyncio.Semaphore(CONCURRENCY)
 

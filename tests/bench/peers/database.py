@@ -3,11 +3,8 @@
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
-from typing import TypeVar
 
 import asyncpg
-
-T = TypeVar("T")
 
 
 @asynccontextmanager
@@ -18,6 +15,6 @@ async def pool_with(url: str, tables: str) -> AsyncIterator[asyncpg.Pool]:
         yield pool
 
 
-async def next_batch(queue: asyncio.Queue[T]) -> list[T]:
+async def next_batch[T](queue: asyncio.Queue[T]) -> list[T]:
     """Wait for an item, and return it with all others that are waiting."""
     return [await queue.get(), *(queue.get_nowait() for _ in range(queue.qsize()))]

@@ -19,7 +19,7 @@ class Deadline:
     """One item of work, which makes ``follower`` due when it is done."""
 
     due: datetime | None = None
-    follower: "Deadline | None" = None
+    follower: Deadline | None = None
     runs: list[datetime] = field(default_factory=list)
     done: datetime | None = None
 

@@ -160,7 +160,7 @@ async def test_in_memory_events_are_applied_exactly_once_when_process_is_killed(
 
 
 def _progress_probe(
-    listener: Database, writing: "asyncio.Task[set[Effect]]"
+    listener: Database, writing: asyncio.Task[set[Effect]]
 ) -> Callable[[], Awaitable[bool]]:
     """Build a probe that returns True once there are more effects than at its first call, or ``writing`` is done."""
     before: list[int] = []

@@ -41,7 +41,7 @@ async def test_consumer_stops_when_cancelled_at_any_point_of_startup(rabbit: Rab
         consumers = (
             RabbitBus(rabbit.url).consume("cases", ["membership.#"], Idle()) for _ in range(AT_ONCE)
         )
-        ended = map(ends_when_cancelled, consumers, moments[first::ROUNDS])
+        ended = map(ends_when_cancelled, consumers, moments[first::ROUNDS], strict=False)
         assert all(await asyncio.gather(*ended))
     others = asyncio.all_tasks() - {asyncio.current_task()}
     await asyncio.gather(

@@ -58,7 +58,7 @@ def with_descendants(pids: list[int]) -> set[int]:
     for stat in Path("/proc").glob("[0-9]*/stat"):
         try:
             fields = stat.read_text().rpartition(")")[2].split()
-        except (FileNotFoundError, ProcessLookupError):
+        except FileNotFoundError, ProcessLookupError:
             continue
         parents[int(stat.parent.name)] = int(fields[1])
     found = set(pids)
@@ -73,7 +73,7 @@ def running(pids: set[int]) -> set[int]:
     for pid in pids:
         try:
             state = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0]
-        except (FileNotFoundError, ProcessLookupError):
+        except FileNotFoundError, ProcessLookupError:
             continue
         alive |= set() if state == "Z" else {pid}
     return alive

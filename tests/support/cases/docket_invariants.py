@@ -38,7 +38,7 @@ class CaseState:
     measure: str | None = None
 
     @classmethod
-    def from_entries(cls, entries: Sequence[Any]) -> "CaseState":
+    def from_entries(cls, entries: Sequence[Any]) -> CaseState:
         """Replay docket entries and return the resulting state. A later finding on an allegation replaces an earlier
         one.
         """

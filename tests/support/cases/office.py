@@ -36,7 +36,7 @@ class CaseOffice(RosterOffice):
     members_look = True
 
     @classmethod
-    async def create(cls, app: RunningApp, service: Service, members: int = 8) -> "CaseOffice":
+    async def create(cls, app: RunningApp, service: Service, members: int = 8) -> CaseOffice:
         """Create the harness with ``members`` members and a convention version, and set the clock to 10 a.m.
         tomorrow.
         """

@@ -27,7 +27,7 @@ class Case:
         self.unit = office.unit(C)
 
     @classmethod
-    async def open(cls, office: CaseOffice, respondent: int = C, **overrides: Any) -> "Case":
+    async def open(cls, office: CaseOffice, respondent: int = C, **overrides: Any) -> Case:
         """Open a new violation case against the member at index ``respondent``. ``overrides`` replaces request
         fields.
         """

@@ -81,7 +81,7 @@ class DatabaseSnapshot:
         }
 
     @classmethod
-    async def read(cls, walk: Walk) -> "DatabaseSnapshot":
+    async def read(cls, walk: Walk) -> DatabaseSnapshot:
         """Load the snapshot from the database of the cases service."""
         rows = {}
         async with walk.office.database.begin() as tx:

@@ -84,7 +84,7 @@ class Keeper:
             await asyncio.wait({stopping}, timeout=pause)
             pause = min(2 * pause, MAX_PAUSE)
 
-    async def _terminate(self, ended: "asyncio.Task[int]") -> None:
+    async def _terminate(self, ended: asyncio.Task[int]) -> None:
         """Send the stop signal to the container's main process, and kill it after the grace period."""
         while not (self.container.directory / "pid").exists() and not ended.done():
             await asyncio.wait({ended}, timeout=MIN_INTERVAL)  # the process is still starting

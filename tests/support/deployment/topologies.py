@@ -63,7 +63,7 @@ class Suite:
 class SeparateSuite(Suite):
     """A suite whose services run in separate processes."""
 
-    processes: Mapping[str, "ServiceProcess"]
+    processes: Mapping[str, ServiceProcess]
     databases: Mapping[str, Database]
 
     async def kill(self, service: str) -> None:
@@ -211,7 +211,7 @@ class ServiceProcess:
         }
         self._process: asyncio.subprocess.Process | None = None
 
-    async def __aenter__(self) -> "ServiceProcess":
+    async def __aenter__(self) -> ServiceProcess:
         await self.start()
         return self
 

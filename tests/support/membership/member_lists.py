@@ -44,7 +44,7 @@ def list_with_representatives(people: dict[Unit, str]) -> bytes:
     csv.writer(out).writerows(
         [
             [*header, "representative_email"],
-            *map(list.__add__, rows, [[a] for a in people.values()]),
+            *map(list.__add__, rows, [[a] for a in people.values()], strict=False),
         ]
     )
     return out.getvalue().encode()

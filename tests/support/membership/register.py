@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 from datetime import date, datetime, timedelta
-from typing import Any, TypeVar
+from typing import Any
 
 from shared.contracts.base import Envelope, RegisterChange, envelope
 from shared.contracts.membership import (
@@ -21,8 +21,6 @@ from shared.kernel.ids import new_id
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
 from shared.kernel.time_limits import civil_day
 from tests.support.postgres import ZONE
-
-C = TypeVar("C", bound=RegisterChange)
 
 SECTORS = tuple(sector.key for sector in REFERENCE_RULEBOOK.sectors)
 
@@ -160,7 +158,7 @@ class FakeRegister:
         )
         return unit
 
-    def _record(self, change_type: type[C], member_id: str, **fields: Any) -> C:
+    def _record[C: RegisterChange](self, change_type: type[C], member_id: str, **fields: Any) -> C:
         change = change_type(
             member_id=member_id,
             register_version=self.version + 1,

@@ -1,13 +1,11 @@
 """Sample events that trigger notices, built from the published event examples."""
 
-from typing import Any, TypeVar
+from typing import Any
 
 from services.notifications.notices.wording import TEMPLATES, TO_ADDRESS, TO_ROLE
 from shared.contracts.base import Event
 from shared.contracts.catalog import CATALOG, published_examples
 from shared.kernel.ids import new_id
-
-E = TypeVar("E", bound=Event)
 
 NOTICE_EVENTS = [
     CATALOG[type_].event for type_, t in TEMPLATES.items() if not t.to.startswith(TO_ADDRESS)
@@ -17,7 +15,7 @@ TO_ALL = [event for event in NOTICE_EVENTS if not TEMPLATES[event.type].to]
 TO_ONE_UNIT = [event for event in NOTICE_EVENTS if event not in (*TO_ALL, *TO_OFFICERS)]
 
 
-def example_event(type_: type[E], unit: str = "", **changes: Any) -> E:
+def example_event[E: Event](type_: type[E], unit: str = "", **changes: Any) -> E:
     """Build an event from its published example, with a new id for the entity that it is about.
 
     If the event concerns a member, that member is ``unit``. If it has a register version, the version is 1. ``changes``

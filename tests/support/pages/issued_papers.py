@@ -17,7 +17,7 @@ class IssuedPaper:
     index: int = 0
 
     @classmethod
-    async def read(cls, reader: PortalClient, path: str, index: int = 0) -> "IssuedPaper":
+    async def read(cls, reader: PortalClient, path: str, index: int = 0) -> IssuedPaper:
         return cls(reader, path, printed_papers(await reader.html(path))[index], index)
 
     async def now(self) -> PrintedPaper:

@@ -67,7 +67,7 @@ class Paperwork:
         self.secretary = scenario.with_role(Role.SECRETARY)
 
     @classmethod
-    async def start(cls, suite: Suite) -> "Paperwork":
+    async def start(cls, suite: Suite) -> Paperwork:
         """Name the association, and import the convention and ``MEMBERS``."""
         await ensure_convention(suite)
         staff, rng = scenario_of(suite, ["office"]), random.Random(69)

@@ -27,12 +27,12 @@ class PortalClient:
         self._http = suite.http
 
     @classmethod
-    def of_unit(cls, suite: Suite, unit: str) -> "PortalClient":
+    def of_unit(cls, suite: Suite, unit: str) -> PortalClient:
         """Return a portal client for the legal representative of the imported member ``unit``."""
         return cls(suite, f"dev:{unit}", member=unit)
 
     @classmethod
-    async def of_caller(cls, suite: Suite, caller: Caller) -> "PortalClient":
+    async def of_caller(cls, suite: Suite, caller: Caller) -> PortalClient:
         """Return a portal client for the officer who uses the API client ``caller``."""
         sent = (await caller.request("GET", "/v1/me")).request.headers
         token = sent["Authorization"].removeprefix("Bearer ")

@@ -6,7 +6,6 @@ from collections.abc import AsyncIterator, Callable, Mapping
 from contextlib import asynccontextmanager
 from datetime import date
 from pathlib import Path
-from typing import TypeVar
 
 from playwright.async_api import Browser, ConsoleMessage, FilePayload, Locator, Page, expect
 
@@ -214,11 +213,8 @@ class Visitor:
         raise AssertionError(f"{text!r} is missing in {await self.page.inner_text('main')}")
 
 
-Kind = TypeVar("Kind", bound=Visitor)
-
-
 @asynccontextmanager
-async def visiting(
+async def visiting[Kind: Visitor](
     browser: Browser, suite: Suite, kind: Callable[[Browser, Suite], Kind]
 ) -> AsyncIterator[Kind]:
     """Yield a visitor, and close its windows afterwards. Fail if a page has violated its content security policy."""

@@ -97,7 +97,7 @@ class KeyServer:
         self.is_stuck = False
         self.is_asked = asyncio.Event()
 
-    def respond_like(self, other: "KeyServer") -> None:
+    def respond_like(self, other: KeyServer) -> None:
         """Copy the response body, status and headers of ``other`` to this server."""
         self.answer, self.status, self.headers = other.answer, other.status, other.headers
 

@@ -30,7 +30,7 @@ class TwoFactorProvider:
         suite = SETTINGS_WITH_2FA.model_copy(update=changes)
         self.app = create_provider(self.key_file, suite, mail_settings(self.mails.url), NO_API)
 
-    def browser(self) -> "SignInBrowser":
+    def browser(self) -> SignInBrowser:
         return SignInBrowser(self)
 
 

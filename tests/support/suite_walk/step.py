@@ -24,7 +24,7 @@ class Step:
         return f"{self.number} {self.actor} {self.action} {self.target} {body}"
 
     @classmethod
-    def parse(cls, line: str) -> "Step":
+    def parse(cls, line: str) -> Step:
         number, actor, action, target, body = line.split(maxsplit=4)
         return cls(actor, action, target, json.loads(body), int(number))
 

@@ -80,7 +80,7 @@ class Announcement:
     first_version: int
     last_version: int
     named: list[str] | None = None
-    opening: "Announcement | None" = None
+    opening: Announcement | None = None
 
 
 @dataclass

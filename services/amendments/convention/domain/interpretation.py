@@ -37,7 +37,7 @@ class Interpretation:
     superseded_by: str | None = None
     house_rules: tuple[str, ...] = ()
 
-    def check_supersedes(self, earlier: "Interpretation") -> None:
+    def check_supersedes(self, earlier: Interpretation) -> None:
         """Check that this interpretation can supersede ``earlier``.
 
         Raises OtherProvisionInterpreted and InterpretationSuperseded.

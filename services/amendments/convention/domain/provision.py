@@ -94,7 +94,7 @@ class Provision:
         """
         return {**self.texts, "en": self.texts.get("en") or self.older_translation}
 
-    def with_texts(self, texts: Wording) -> "Provision":
+    def with_texts(self, texts: Wording) -> Provision:
         """Return a copy of the provision with new texts.
 
         If the new texts have no English version, the existing one is retained as ``older_translation``.
@@ -249,7 +249,7 @@ class ParsedProvisionId:
     parent: str | None = None
 
     @classmethod
-    def of(cls, provision_id: str) -> "ParsedProvisionId":
+    def of(cls, provision_id: str) -> ParsedProvisionId:
         """Parse an id such as ``ch_1``, ``art_9-1``, ``art_9_2_1`` or ``anx_1_2``. Raises ProvisionUnknown."""
         if not _ID.fullmatch(provision_id):
             raise ProvisionUnknown

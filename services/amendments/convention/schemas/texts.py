@@ -173,7 +173,7 @@ class VersionOut(View):
     ] = None
 
     @classmethod
-    def of(cls, version: VersionHead | Any, url: str) -> "VersionOut":
+    def of(cls, version: VersionHead | Any, url: str) -> VersionOut:
         """Build the response from a version object or its database row."""
         previous = version.follows or version.number - 1
         base = f"{url}/v1/convention"
@@ -225,7 +225,7 @@ class ArticleOut(View):
         versions: Iterable[VersionHead],
         interpretations: Sequence[Any],
         url: str,
-    ) -> "ArticleOut":
+    ) -> ArticleOut:
         """Build the response for an article.
 
         ``provisions`` holds the article followed by its items. See ``provisions_out`` for the other arguments.
@@ -255,7 +255,7 @@ class RunOut(View):
     new: str
 
     @classmethod
-    def of(cls, opcode: Opcode) -> "RunOut":
+    def of(cls, opcode: Opcode) -> RunOut:
         return cls(kind=opcode.kind, old=opcode.old_text, new=opcode.new_text)
 
 
@@ -277,7 +277,7 @@ class ProvisionRedlineOut(View):
     @classmethod
     def of(
         cls, zh: ProvisionRedline, en: ProvisionRedline, text: ConventionText
-    ) -> "ProvisionRedlineOut":
+    ) -> ProvisionRedlineOut:
         """Build the response from a provision's Chinese and English diffs. ``text`` must contain the provision."""
         provision = text.by_id[zh.provision_id]
         return cls(
@@ -298,14 +298,14 @@ class RedlineOut(View):
     provisions: list[ProvisionRedlineOut]
 
     @classmethod
-    async def of(cls, old: ConventionText, new: ConventionText) -> "RedlineOut":
+    async def of(cls, old: ConventionText, new: ConventionText) -> RedlineOut:
         """Diff two convention texts and build the response. Runs in a thread, because long texts are slow to
         compare.
         """
         return await asyncio.to_thread(cls._compare, old, new)
 
     @classmethod
-    def _compare(cls, old: ConventionText, new: ConventionText) -> "RedlineOut":
+    def _compare(cls, old: ConventionText, new: ConventionText) -> RedlineOut:
         pairs = zip(redline(old, new, "zh"), redline(old, new, "en"), strict=True)
         return cls(
             provisions=[

@@ -113,7 +113,7 @@ class _FieldParser:
                 self._read_line(last_dated_line)
             except Ambiguous as error:
                 raise self._ambiguous(error) from None
-            except (ValueError, OverflowError):
+            except ValueError, OverflowError:
                 raise self._unreadable(self.number) from None
 
         if lines and len(self.parsed.entries) == count_before:
@@ -175,7 +175,7 @@ class _FieldParser:
 
         try:
             self._read_dated(line)
-        except (Ambiguous, ValueError):
+        except Ambiguous, ValueError:
             # A preamble can cite the date of a regulation.
             if self.parsed.entries or not (words.PREAMBLE.search(line) and "《" in line):
                 raise

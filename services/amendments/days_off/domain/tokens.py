@@ -26,7 +26,7 @@ class Ambiguous(Exception):
     """Raised for a ``token`` that could change the meaning of a line. ``start`` and ``end`` locate the text to quote."""
 
     def __init__(
-        self, token: "Token", reason: words.AmbiguityReason, part: re.Match[str] | None = None
+        self, token: Token, reason: words.AmbiguityReason, part: re.Match[str] | None = None
     ):
         self.reason = reason
         self.start = token.start

@@ -65,7 +65,7 @@ class InitiatingUnit:
         sign_in_names = (signatory.sub.lower() for signatory in signatories if signatory)
         return sorted({name if is_mail_address(name) else self.contact for name in sign_in_names})
 
-    def is_same_as(self, other: "InitiatingUnit | None") -> bool:
+    def is_same_as(self, other: InitiatingUnit | None) -> bool:
         """Check whether ``other`` is the same unit, with identical details and representatives."""
         return other is not None and all(
             getattr(self, name) == getattr(other, name)
@@ -154,7 +154,7 @@ class Founding:
             capacities.add(FoundingCapacity.SIGNATORY)
         return FOUNDING.open_to(capacities, self.status)
 
-    def replace_earlier(self, earlier: "Founding") -> None:
+    def replace_earlier(self, earlier: Founding) -> None:
         """Carry over the signatures from ``earlier``, the list of initiating units that this founding replaces.
 
         An unchanged unit keeps its signature until more than a third of the list that it signed has changed. Raises

@@ -40,7 +40,7 @@ class Amendment:
             if len(applicable) < len(rebased):
                 return None
             return apply_text_changes(text, applicable)
-        except (ChangesNotApplicable, CitedNumberUnavailable):
+        except ChangesNotApplicable, CitedNumberUnavailable:
             return None
 
     def fits(self, latest: BaseVersion) -> bool:
@@ -52,19 +52,19 @@ class Amendment:
         entries = apply_rule_changes(rulebook, self.draft.rule_changes, BY_BALLOT).entries
         return [key for key in entries if entries[key] != rulebook.entries[key]]
 
-    def collides(self, other: "Amendment", latest: BaseVersion) -> bool:
+    def collides(self, other: Amendment, latest: BaseVersion) -> bool:
         """Check whether two amendments conflict: each applies on its own, but one would block the other."""
         both_fit = self.fits(latest) and other.fits(latest)
         return both_fit and (self.blocks(other, latest) or other.blocks(self, latest))
 
-    def blocks(self, other: "Amendment", latest: BaseVersion) -> bool:
+    def blocks(self, other: Amendment, latest: BaseVersion) -> bool:
         """Check whether publishing this amendment would make it impossible to publish ``other`` afterwards."""
         other_rule_keys = {rule.key for rule in other.draft.rule_changes}
         if not other_rule_keys.isdisjoint(self.changed_rules(latest.rulebook)):
             return True
         return not other.fits_after([self], latest)
 
-    def fits_after(self, others: Iterable["Amendment"], latest: BaseVersion) -> bool:
+    def fits_after(self, others: Iterable[Amendment], latest: BaseVersion) -> bool:
         """Check whether this amendment still applies after ``others`` have been applied.
 
         Those of ``others`` that do not apply are skipped. Three amendments can conflict even if every pair of them is

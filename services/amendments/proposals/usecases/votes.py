@@ -42,7 +42,7 @@ class VoteReceipt:
     closes_at: datetime | None = None
 
     @classmethod
-    def of(cls, vote: Vote, opening: bytes, ballot: Proposal) -> "VoteReceipt":
+    def of(cls, vote: Vote, opening: bytes, ballot: Proposal) -> VoteReceipt:
         return cls(vote, opening, ballot.close_in_force_at(vote.acted_at))
 
 

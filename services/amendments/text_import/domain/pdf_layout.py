@@ -174,7 +174,7 @@ class _Column:
     line_spacing: float
 
     @classmethod
-    def of(cls, rows: Sequence[PrintedRow]) -> "_Column":
+    def of(cls, rows: Sequence[PrintedRow]) -> _Column:
         """Measure the column from its longest lines, and compare the first lines of paragraphs with their other lines."""
         prose = [row for row in rows if row.size and not _CONTENTS_ENTRY.search(row.text)] or rows
         longest = sorted(prose, key=lambda row: -row.length)[: max(1, len(prose) // 8)]

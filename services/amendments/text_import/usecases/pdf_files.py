@@ -76,7 +76,7 @@ def _read_file(data: bytes) -> Extraction | ExtractionFailure:
         # A file that only restricts printing or editing opens with the empty password.
         if reader.is_encrypted and not reader.decrypt(""):
             return "password"
-    except (DependencyError, NotImplementedError):  # other kinds of encryption
+    except DependencyError, NotImplementedError:  # other kinds of encryption
         return "password"
 
     if len(reader.pages) > MAX_PAGES:

@@ -29,7 +29,7 @@ class CommitmentHistory:
     bound: Sequence[Place]
 
     @classmethod
-    def of(cls, dispute: Matter, watched_day: str) -> "CommitmentHistory":
+    def of(cls, dispute: Matter, watched_day: str) -> CommitmentHistory:
         reports = [
             report
             for report in dispute.all(CommitmentReport)

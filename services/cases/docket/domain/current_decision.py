@@ -81,20 +81,20 @@ class CaseStanding:
             return finding.provision
         return allegation.provision
 
-    def is_heavier_than(self, before: "CaseStanding") -> bool:
+    def is_heavier_than(self, before: CaseStanding) -> bool:
         """Check whether this state has a harsher sanction than ``before``, or a breach on an additional allegation."""
         severity = MEASURES_BY_SEVERITY.index(self.measure)
         severity_before = MEASURES_BY_SEVERITY.index(before.measure)
         return severity > severity_before or not self.breaches.keys() <= before.breaches.keys()
 
-    def adds_to(self, before: "CaseStanding") -> bool:
+    def adds_to(self, before: CaseStanding) -> bool:
         """Check whether this state holds anything new against the unit compared with ``before``.
 
         That is a harsher sanction, an additional breach, or a breach under a different provision.
         """
         return self.is_heavier_than(before) or not self.breaches.items() <= before.breaches.items()
 
-    def after(self, payload: ActionInput, number: int = 0) -> "CaseStanding":
+    def after(self, payload: ActionInput, number: int = 0) -> CaseStanding:
         """Return the state of the case after applying ``payload``, the payload of docket entry ``number``."""
         match payload:
             case ServedAllegations():

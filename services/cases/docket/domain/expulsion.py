@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 from datetime import date, timedelta
-from typing import Any, TypeVar
+from typing import Any
 from zoneinfo import ZoneInfo
 
 from services.cases.docket.domain.acts import Decision, Effect, Reconsideration, Restart, Statement
@@ -17,8 +17,6 @@ from services.cases.docket.domain.outcome import is_moot
 from services.cases.docket.domain.review import open_reopening
 from shared.kernel.rulebook import Rulebook
 from shared.kernel.time_limits import civil_day
-
-RulingT = TypeVar("RulingT", Decision, Reconsideration)
 
 ONE_DAY = timedelta(days=1)
 
@@ -39,7 +37,9 @@ def last_fixed_date(rulebook: Rulebook, ruled_on: date) -> date:
     return rulebook.term(RECONSIDERATION_TERM).last_day(ruled_on)
 
 
-def with_default_date(matter: Matter, ruling: RulingT, rulebook: Rulebook, today: date) -> RulingT:
+def with_default_date[RulingT: (Decision, Reconsideration)](
+    matter: Matter, ruling: RulingT, rulebook: Rulebook, today: date
+) -> RulingT:
     """Return a new ruling with the default date, if it imposes a cancellation and names none."""
     before = matter.standing
     expels = before.measure != "cancellation" and before.after(ruling).measure == "cancellation"

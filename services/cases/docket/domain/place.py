@@ -60,10 +60,10 @@ class Place:
     def was_vacated_since(self, at: datetime) -> bool:
         return any(handover.successor is None and handover.at >= at for handover in self.handovers)
 
-    def handed_over(self, *handovers: Handover) -> "Place":
+    def handed_over(self, *handovers: Handover) -> Place:
         return replace(self, handovers=(*self.handovers, *handovers))
 
-    def handed_back(self, reversal: TerminationReversal) -> "Place":
+    def handed_back(self, reversal: TerminationReversal) -> Place:
         """Return the place with the reversed merger and all later handovers undone, if that merger moved it."""
         handovers = list(self.handovers)
         holder: str | None = self.first_holder

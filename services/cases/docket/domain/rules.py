@@ -7,7 +7,7 @@ from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass
 from datetime import date, datetime
 from enum import StrEnum
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from services.cases.docket import errors
 from services.cases.docket.domain.acts import (
@@ -70,19 +70,16 @@ ASSIGNABLE: Mapping[StrEnum, tuple[Capacity, ...]] = {
 }
 """The capacities in which officers can be assigned to a case, by status. The case needs the last one to advance."""
 
-S_co = TypeVar("S_co", bound=ActionInput, covariant=True)
-OfficerPayload = TypeVar("OfficerPayload", bound=AboutOfficer)
-
 
 @dataclass(frozen=True, slots=True)
-class RequestedAction(Generic[S_co]):
+class RequestedAction[S: ActionInput]:
     """An action requested on a matter, with its payload, time and caller.
 
     ``is_from_outside`` is True if the caller is an external person appointed for this case only.
     """
 
     action: Action
-    payload: S_co
+    payload: S
     now: datetime
     today: date
     subject: Subject | None = None
@@ -351,7 +348,7 @@ def challenge_is_open(matter: Matter, act: RequestedAction[Rejection]) -> None:
         raise errors.NothingToChallenge
 
 
-def last_about(
+def last_about[OfficerPayload: AboutOfficer](
     matter: Matter, kind: type[OfficerPayload], capacity: Capacity
 ) -> DocketEntry[OfficerPayload] | None:
     """Return the latest docket entry of payload type ``kind`` that concerns the officer in ``capacity``, or None."""

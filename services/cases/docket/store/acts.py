@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 from dataclasses import fields
-from typing import Any, TypeVar
+from typing import Any
 
 from services.cases.docket.domain.acts import (
     INPUT_TYPES,
@@ -23,7 +23,6 @@ from services.cases.docket.domain.papers import IssuedDates
 from services.cases.docket.domain.procedures import ASSESSMENT, DISPUTE, procedure_of
 from shared.db.base import ValueJson
 
-S = TypeVar("S")
 _JSON = {
     kind: ValueJson(kind)
     for kind in (
@@ -81,7 +80,7 @@ def payload_in(matter_id: str, action: Action, details: Mapping[str, Any] | None
     return payload
 
 
-def build_payload(kind: type[S], request_fields: Mapping[str, Any]) -> S:
+def build_payload[S](kind: type[S], request_fields: Mapping[str, Any]) -> S:
     """Build an instance of the ``domain.acts`` class ``kind`` from request fields. Raises ``TypeError`` for unknown
     fields.
     """

@@ -8,7 +8,7 @@ import secrets
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import timedelta
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from services.cases.docket.domain.acts import NOTHING, ActionInput, Delivery
 from services.cases.docket.domain.deadlines import deadlines_after
@@ -57,11 +57,9 @@ from shared.kernel.versions import ANY_VERSION, ExpectedVersions
 from shared.stores.document_numbers import claim_number
 from shared.stores.rulebook.rulebooks import find_rulebook, rulebook_in_force
 
-S_co = TypeVar("S_co", bound=ActionInput, covariant=True)
-
 
 @dataclass(frozen=True, slots=True)
-class EntryContent(Generic[S_co]):
+class EntryContent[S: ActionInput]:
     """The content of a new docket entry: text, payload and attached documents.
 
     ``more`` holds extra details that are shown to readers but not used by any business rule.
@@ -71,7 +69,7 @@ class EntryContent(Generic[S_co]):
     """
 
     text: str | None = None
-    payload: S_co = NOTHING  # type: ignore[assignment] # an action without request fields has an empty payload
+    payload: S = NOTHING  # type: ignore[assignment] # an action without request fields has an empty payload
     exhibits: Sequence[Exhibit] = ()
     more: Mapping[str, Any] = field(default_factory=dict)
     document_number: str | None = None

@@ -5,7 +5,6 @@ from collections.abc import Collection, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from datetime import date
-from typing import TypeVar
 
 from services.cases.docket.domain.acts import NOTHING, ActionInput, Due
 from services.cases.docket.domain.commitments import CommitmentHistory, quoted_term
@@ -42,7 +41,6 @@ from shared.kernel.dated_lines import MAX_WATCHED_LINES, DatedLine, parse_dated_
 from shared.kernel.errors import NotFound
 from shared.kernel.time_limits import civil_day
 
-S = TypeVar("S", bound=ActionInput)
 _DISPUTE_ID = re.compile(rf"{DISPUTE.prefix}_[0-9a-f]{{32}}")
 _MAX_QUOTED_DISPUTES = 10
 
@@ -190,7 +188,7 @@ async def _notify(tx: Transaction, matter: Matter, days: Collection[WatchedDay])
             )
 
 
-async def with_earlier_settlements(
+async def with_earlier_settlements[S: ActionInput](
     tx: Transaction, content: EntryContent[S], earlier: Matter, units: Collection[str]
 ) -> EntryContent[S]:
     """Return a new dispute's claim with the settlements and broken terms of an earlier dispute added, for the mediator.
@@ -207,7 +205,7 @@ async def with_earlier_settlements(
     return replace(content, more={name: texts for name, texts in quotes.items() if texts})
 
 
-async def with_broken_terms(
+async def with_broken_terms[S: ActionInput](
     tx: Transaction, content: EntryContent[S], actor: Actor, respondent: str
 ) -> EntryContent[S]:
     """Return a violation report's content with the overdue settlement terms of the disputes whose ids it mentions.

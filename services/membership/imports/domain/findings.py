@@ -64,7 +64,7 @@ class QuotedCells:
     values: Mapping[str, str]
 
     @classmethod
-    def of(cls, review: RowReview, problems: Sequence[str]) -> "QuotedCells":
+    def of(cls, review: RowReview, problems: Sequence[str]) -> QuotedCells:
         cells = (review.cells or {}).items()
         return cls(
             review.name,

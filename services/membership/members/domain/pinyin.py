@@ -65,7 +65,7 @@ def sort_keys(spellings: Sequence[str]) -> list[str]:
             spelling,
             style=Style.TONE3,
             neutral_tone_with_five=True,
-            errors=lambda characters: [" "] * len(characters),  # type: ignore[arg-type, return-value]
+            errors=lambda characters: [" "] * len(characters),
         )
         pairs = list(zip(syllables, spelling, strict=True))[:MAX_SORTED_CHARACTERS]
         keys.append("".join(syllable + character for syllable, character in pairs))

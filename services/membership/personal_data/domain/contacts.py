@@ -22,12 +22,12 @@ class ContactValue(NamedTuple):
     key: str
 
     @classmethod
-    def of(cls, field: str, text: str) -> "ContactValue":
+    def of(cls, field: str, text: str) -> ContactValue:
         if field != PHONE:
             return cls(field, comparison_key(text))
         return cls(field, "".join(filter(str.isdigit, text.removeprefix("+86"))))
 
-    def is_shown_by(self, other: "ContactValue") -> bool:
+    def is_shown_by(self, other: ContactValue) -> bool:
         """Check whether ``other`` has this value. A phone number can recur with an area code, or beside another one."""
         if self.field == other.field == PHONE:
             return self.key in other.key

@@ -50,12 +50,12 @@ class DataLocation:
     field: str = ""
 
     @property
-    def record(self) -> "DataLocation":
+    def record(self) -> DataLocation:
         """The location of the whole record."""
         return replace(self, field="")
 
     @property
-    def parts(self) -> list["DataLocation"]:
+    def parts(self) -> list[DataLocation]:
         """The location of each field if this means a whole version of contact details, and otherwise itself."""
         if self.kind != PlaceKind.CONTACT or self.field:
             return [self]

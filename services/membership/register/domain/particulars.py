@@ -99,7 +99,7 @@ class Particulars:
         unreachable: bool = False,
         contact_person: str | None = None,
         may_lack: Collection[str] = (),
-    ) -> "Particulars":
+    ) -> Particulars:
         """Validate and normalize a unit's details. Raises ``ParticularsNotValid``, listing all errors.
 
         The fields named in ``may_lack`` are allowed to be empty.

@@ -175,7 +175,7 @@ class AnnouncedEnding:
         return self.confirmed_by is None and bool(self.entered_by or self.objections)
 
     @classmethod
-    def from_day(cls, id: str, kind: Ending, on: date, at: RegisterMoment) -> "AnnouncedEnding":
+    def from_day(cls, id: str, kind: Ending, on: date, at: RegisterMoment) -> AnnouncedEnding:
         """Create a termination that takes effect on the date ``on``: immediately if that is today, otherwise at
         00:00.
         """
@@ -187,7 +187,7 @@ class AnnouncedEnding:
     @classmethod
     def by_decision(
         cls, id: str, cancellation: Cancellation, at: RegisterMoment
-    ) -> "AnnouncedEnding":
+    ) -> AnnouncedEnding:
         """Create the termination for an expulsion decided in a violation case. It never takes effect before now."""
         effective_at = max(cancellation.effective_at, at.now)
         return cls(

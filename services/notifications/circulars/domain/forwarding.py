@@ -38,7 +38,7 @@ class ReplyForwarding:
         if not issued_on <= self.sent_on <= today:
             raise ForwardingDayImpossible(earliest_on=issued_on.isoformat())
 
-    def check_is_new(self, recorded: Iterable["ReplyForwarding"]) -> None:
+    def check_is_new(self, recorded: Iterable[ReplyForwarding]) -> None:
         """Raise ``ForwardingRecorded`` if one that is not in error has the same department, day and receipt."""
         sending = (self.department, self.sent_on, self.receipt)
         for other in recorded:

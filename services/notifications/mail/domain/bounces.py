@@ -141,7 +141,7 @@ def parse_bounces(report: bytes) -> list[Bounce]:
             for part in message.walk()
             if part.get("Action", "").lower() == "failed" and (bounce := _bounce_in(part))
         ]
-    except (ValueError, TypeError):  # the latter for some malformed parameters of a header
+    except ValueError, TypeError:  # the latter for some malformed parameters of a header
         return []
 
 

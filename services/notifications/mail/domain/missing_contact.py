@@ -32,9 +32,7 @@ class MissingContact:
     latest_at: datetime
     told_at: datetime | None = None
 
-    def with_rejection(
-        self, url: str, at: datetime, arrived_at: datetime | None
-    ) -> "MissingContact":
+    def with_rejection(self, url: str, at: datetime, arrived_at: datetime | None) -> MissingContact:
         """Return the record updated for another "no such address" rejection of ``url``.
 
         The record starts over if the address has changed or an e-mail was delivered since the last rejection.

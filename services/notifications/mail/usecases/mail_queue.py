@@ -4,14 +4,12 @@ from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from enum import Enum, auto
-from typing import Generic, Protocol, TypeVar
+from typing import Protocol
 
 from services.notifications.mail.domain.blame import Assessment
 from services.notifications.mail.store.emails import WaitingEmail
 from services.notifications.notices.domain.attempt import AttemptResponse
 from shared.db.transaction import Transaction
-
-Item = TypeVar("Item")
 
 
 class QueueName(Enum):
@@ -22,7 +20,7 @@ class QueueName(Enum):
 
 
 @dataclass(frozen=True, slots=True, eq=False)
-class LeasedEmail(Generic[Item]):
+class LeasedEmail[Item]:
     """An e-mail that may be sent now. ``item`` identifies it in its queue.
 
     E-mails with the same ``recipient_key`` are sent one after the other, in the order of their queue. ``text`` is
@@ -37,7 +35,7 @@ class LeasedEmail(Generic[Item]):
 
 
 @dataclass(frozen=True, slots=True)
-class MailBatch(Generic[Item]):
+class MailBatch[Item]:
     """The e-mails that were leased together. ``dropped`` counts the due rows that needed no e-mail after all.
 
     ``has_postponed`` is true if some of those only wait for the decision on a withdrawal.
@@ -49,7 +47,7 @@ class MailBatch(Generic[Item]):
 
 
 @dataclass(frozen=True, slots=True)
-class MailAttempt(Generic[Item]):
+class MailAttempt[Item]:
     """The result of sending an e-mail, which started ``delay`` after the time at which it was leased."""
 
     email: LeasedEmail[Item]
@@ -59,7 +57,7 @@ class MailAttempt(Generic[Item]):
     duration: timedelta
 
 
-class MailQueue(Protocol[Item]):
+class MailQueue[Item](Protocol):
     """A queue of e-mails in the database."""
 
     async def lease(

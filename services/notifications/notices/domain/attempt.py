@@ -162,7 +162,7 @@ class AttemptResponse:
     @staticmethod
     def of(
         status: int, retry_after: str | None = None, body: bytes = b"", *, shown: bool = True
-    ) -> "AttemptResponse":
+    ) -> AttemptResponse:
         """Build the result of a webhook delivery attempt from an HTTP response.
 
         A 2xx status means delivered, a 3xx redirect is not followed, and 410 disables the endpoint.
@@ -259,7 +259,7 @@ def _parse_retry_after(retry_after: str, now: datetime) -> timedelta:
 
     try:
         wait = _parse_http_date(text, now) - now
-    except (ValueError, TypeError, OverflowError):
+    except ValueError, TypeError, OverflowError:
         return timedelta(0)
     return max(timedelta(0), min(wait, MAX_RETRY_AFTER))
 

@@ -46,7 +46,7 @@ class NoticeNumber:
     year: int
     sequence: int
 
-    def next(self) -> "NoticeNumber":
+    def next(self) -> NoticeNumber:
         return replace(self, sequence=self.sequence + 1)
 
     def __str__(self) -> str:

@@ -5,6 +5,8 @@ import ssl
 from dataclasses import dataclass
 from http import HTTPStatus
 
+lazy import httpx
+
 from shared.kernel.headers import media_type_in
 
 TIMEOUT_SECONDS = 10
@@ -30,8 +32,6 @@ class WitnessUnavailable(ConnectionError):
 
 async def send_checkpoint(url: str, request: str, tls: ssl.SSLContext | None) -> WitnessResponse:
     """Send a checkpoint and its consistency proof to the witness at ``url``. Raises ``WitnessUnavailable``."""
-    import httpx  # noqa: PLC0415 - slow to import, and most deployments have no witness
-
     try:
         async with httpx.AsyncClient(
             verify=tls or True, timeout=TIMEOUT_SECONDS, trust_env=False

@@ -1,15 +1,14 @@
 """Applies the marks in a docket to the letters that were entered in error."""
 
 from collections.abc import Sequence
-from typing import TypeVar
 
 from services.portal.client.cases.matters import IncomingLetterDetails, MatterEntry
 from services.portal.client.cases.violation_cases import MergedStatement
 
-D = TypeVar("D", bound=IncomingLetterDetails)
 
-
-def with_marked_letters(docket: Sequence[MatterEntry[D]]) -> list[MatterEntry[D]]:
+def with_marked_letters[D: IncomingLetterDetails](
+    docket: Sequence[MatterEntry[D]],
+) -> list[MatterEntry[D]]:
     """Return the docket with ``marked_at`` set on each marked letter.
 
     The member cannot read such a letter, and gets an entry without text or files in its place. Its pages and decisions
@@ -37,7 +36,7 @@ def with_marked_statements(statements: Sequence[MergedStatement]) -> list[Merged
     return sorted(applied, key=lambda statement: statement.entry.entered_at)
 
 
-def _placeholder_for(mark: MatterEntry[D]) -> MatterEntry[D]:
+def _placeholder_for[D: IncomingLetterDetails](mark: MatterEntry[D]) -> MatterEntry[D]:
     letter = {
         "number": mark.details.letter_in_error,
         "action": mark.details.letter_action,

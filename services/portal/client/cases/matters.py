@@ -1,11 +1,8 @@
 """The models that complaints, cases, disputes, inspections and self-assessments share."""
 
 from datetime import date, datetime
-from typing import Generic, TypeVar
 
 from services.portal.client.models import Input, Model, Named, Record, Subject
-
-D = TypeVar("D", bound=Model)
 
 
 class Handover(Model):
@@ -140,7 +137,7 @@ class IncomingLetterDetails(Model):
     marked_at: datetime | None = None
 
 
-class MatterEntry(Model, Generic[D]):
+class MatterEntry[D: Model](Model):
     """One event in the history of a matter. The fields of ``details`` depend on the action."""
 
     number: int

@@ -14,7 +14,7 @@ class ProvisionBlock:
 
     provision: AnnotatedProvision
     start: Text
-    items: list["ProvisionBlock"]
+    items: list[ProvisionBlock]
     rest: Text
 
 

@@ -117,7 +117,7 @@ class RuleFields(FieldGroup):
             of=present.of,
         )
 
-    def field_at(self, pointer: Sequence[str]) -> "Field | RowsField[Any] | None":
+    def field_at(self, pointer: Sequence[str]) -> Field | RowsField[Any] | None:
         """Find the field for an error. An error about the value as a whole is shown at its last field."""
         fallback = self.value_fields[-1] if "value" in pointer else None
         return super().field_at(pointer) or fallback

@@ -21,7 +21,7 @@ class ConventionAtIssue:
     version: int | None
 
     @classmethod
-    async def read(cls, page: Page, issued_at: datetime) -> "ConventionAtIssue":
+    async def read(cls, page: Page, issued_at: datetime) -> ConventionAtIssue:
         version = page.site.versions_at.get(issued_at) or await _version_at(page, issued_at)
         if version:
             page.site.versions_at[issued_at] = version

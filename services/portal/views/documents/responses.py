@@ -13,6 +13,7 @@ from services.portal.client.lookups import Party, RecordedMember
 from services.portal.documents.model import Paper
 from services.portal.documents.office import IssuingOffice
 from services.portal.web.page import MAX_MEMBER_IDS, Back, Page
+lazy from services.portal.documents import word
 
 
 def not_found() -> Refused:
@@ -75,8 +76,6 @@ async def send_documents(
 
 async def send_word(page: Page, papers: Sequence[Paper], *, is_allowed: bool) -> Response:
     """Answer with a Word file. Unlike a page, a file cannot warn that a part is missing, so it is whole or fails."""
-    from services.portal.documents import word  # noqa: PLC0415 - most processes never write one
-
     if not is_allowed:
         raise not_found()
     if page.optional.failed:

@@ -5,7 +5,6 @@ import secrets
 from collections.abc import Awaitable
 from datetime import date, datetime, timedelta
 from http import HTTPStatus
-from typing import TypeVar
 
 from fastapi import APIRouter, Response
 from fastapi.responses import RedirectResponse
@@ -23,8 +22,6 @@ from services.portal.web.i18n import _, _l, localized
 from services.portal.web.menu import APPROVERS
 from services.portal.web.page import Back, CurrentPage, OfflinePage, Page, PublicPage
 from services.portal.web.params import OptionalBool, OptionalDateTime
-
-T = TypeVar("T")
 
 router = APIRouter()
 
@@ -148,7 +145,7 @@ async def _open_calendar(api: Client, secret: str) -> None:
         raise Refused(HTTPStatus.NOT_FOUND, {"title": _("You have no deadlines to subscribe to.")})
 
 
-async def _if_allowed(call: Awaitable[T]) -> T | None:
+async def _if_allowed[T](call: Awaitable[T]) -> T | None:
     """Return the result of an API call, or None if it is forbidden or not found."""
     try:
         return await call

@@ -3,7 +3,6 @@
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from datetime import date, timedelta
-from typing import TypeVar
 
 from fastapi import APIRouter, Response
 
@@ -39,8 +38,6 @@ from services.portal.web.citations import full_labels
 from services.portal.web.menu import STAFF
 from services.portal.web.page import CurrentPage, Page, PublicPage
 from services.portal.web.refused_notices import refused_on_home
-
-T = TypeVar("T")
 
 router = APIRouter()
 
@@ -237,7 +234,7 @@ async def _own_member(page: Page) -> OwnMember | None:
     return None
 
 
-async def _list_for(
+async def _list_for[T](
     page: Page, roles: set[str], read: Callable[[], Awaitable[Items[T]]]
 ) -> list[T]:
     """Read a list if the visitor has one of these roles. Otherwise return an empty one."""

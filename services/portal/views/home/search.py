@@ -4,7 +4,6 @@ the convention and its interpretations.
 
 import asyncio
 from collections.abc import Awaitable, Callable, Collection, Sequence
-from typing import TypeVar
 
 from fastapi import APIRouter, Response
 
@@ -21,8 +20,6 @@ from services.portal.web.menu import MENU, STAFF
 from services.portal.web.page import CurrentPage
 from shared.kernel.text import normal_form
 
-T = TypeVar("T")
-
 router = APIRouter()
 
 MAX_HITS = 8
@@ -31,7 +28,7 @@ MAX_BULLETINS = 200
 
 
 @router.get("/search")
-async def search(page: CurrentPage, q: str = "") -> Response:
+async def search[T](page: CurrentPage, q: str = "") -> Response:
     """Show the first hits of each list that the visitor may read."""
     q = q.strip()[:200]
     api = page.api

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from services.portal.client.endpoints import path_of
 from services.portal.client.member_record import MatterKind, MemberDeadline
@@ -16,8 +16,6 @@ from services.portal.web.i18n import _, _l, _lp, current_language, localized, pg
 from shared.kernel.agenda import WAITING
 from shared.kernel.ids import short_id
 from shared.kernel.rule_names import RULE_NAMES
-
-T = TypeVar("T")
 
 OPEN_STATUSES: dict[MatterKind, dict[str, str]] = {
     "disputes": {
@@ -341,7 +339,7 @@ def _names_of(lists: Collection[str]) -> str:
     return _(", ").join(str(name) for key, name in LIST_NAMES.items() if key in lists)
 
 
-def _flatten(lists: Iterable[list[T] | None]) -> list[T]:
+def _flatten[T](lists: Iterable[list[T] | None]) -> list[T]:
     return [record for records in lists for record in records or ()]
 
 

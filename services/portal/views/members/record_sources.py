@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from functools import partial
-from typing import TypeVar, get_args
+from typing import get_args
 
 from services.portal.client.certificates import Certificate, CertificateOrClearance
 from services.portal.client.endpoints import OptionalCalls, all_pages
@@ -23,8 +23,6 @@ from services.portal.client.membership.representatives import Representative
 from services.portal.client.models import Listing, Service
 from services.portal.views.members.member_context import acts_for
 from services.portal.web.page import Page
-
-T = TypeVar("T")
 
 MATTER_READERS: dict[MatterKind, tuple[str, ...]] = {
     "disputes": ("mediator",),
@@ -72,7 +70,7 @@ class _ListReader:
         self.hidden: set[str] = set()
         self.unavailable: set[str] = set()
 
-    async def listing(
+    async def listing[T](
         self, name: str, read_page: Callable[[str | None], Awaitable[Listing[T]]], *roles: str
     ) -> list[T] | None:
         """Read all pages of a list, if the visitor acts for the member or has one of ``roles``."""
@@ -90,7 +88,7 @@ class _ListReader:
         agenda = await self._call("deadlines", self._page.api.member_record.deadlines(service))
         return agenda.items if agenda else None
 
-    async def _call(self, name: str, call: Awaitable[T]) -> T | None:
+    async def _call[T](self, name: str, call: Awaitable[T]) -> T | None:
         optional = OptionalCalls()
         result = await optional(call)
 

@@ -32,7 +32,7 @@ class ProvisionPosition(NamedTuple):
     insertion: int = 0
 
     @classmethod
-    def of(cls, id: str) -> "ProvisionPosition":
+    def of(cls, id: str) -> ProvisionPosition:
         series, _separator, last = id.rpartition("_")
         number, _separator, insertion = last.partition("-")
         return cls(series, int(number), int(insertion or 0))
@@ -94,7 +94,7 @@ class RuleValues:
     own_value: str = ""
 
     @classmethod
-    def of(cls, key: str, value: Ratio | Term) -> "RuleValues":
+    def of(cls, key: str, value: Ratio | Term) -> RuleValues:
         if isinstance(value, Term):
             return cls(
                 key,

@@ -37,7 +37,7 @@ class Sent:
     notice_id: str
 
     @classmethod
-    async def read(cls, suite: Suite, scenario: Scenario, circular_id: str) -> "Sent":
+    async def read(cls, suite: Suite, scenario: Scenario, circular_id: str) -> Sent:
         office = PortalClient(suite, "li", Role.SECRETARY)
         (notice,) = await office.api.list_all(f"/v1/notices?about_id={circular_id}")
         return cls(

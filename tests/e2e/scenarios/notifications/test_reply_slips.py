@@ -40,7 +40,7 @@ class Slip:
     id: str
 
     @classmethod
-    async def issued(cls, scenario: Scenario, draft: dict[str, Any] | None = None) -> "Slip":
+    async def issued(cls, scenario: Scenario, draft: dict[str, Any] | None = None) -> Slip:
         secretary = scenario.with_role(Role.SECRETARY)
         named = a_circular(reply_slip=SLIP, audience={"kind": "members", "members": scenario.units})
         draft = draft or await secretary.post("/v1/circulars", named, 201)

@@ -61,7 +61,7 @@ def data(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
 @contextmanager
 def serving(
     data: Path, port: int, program: Sequence[str] = GONGYUE
-) -> "Iterator[subprocess.Popen[str]]":
+) -> Iterator[subprocess.Popen[str]]:
     """Start ``gongyue up``, wait until it is ready, and kill it on exit from the block."""
     command = [sys.executable, *program, "up", "--port", str(port), "--data", str(data)]
     with (
@@ -134,7 +134,7 @@ def assert_a_killed_postgres_is_restarted(data: Path, port: int) -> None:
     wait_until(lambda: is_ready(port))
 
 
-def assert_sigterm_also_stops_postgres(data: Path, process: "subprocess.Popen[str]") -> None:
+def assert_sigterm_also_stops_postgres(data: Path, process: subprocess.Popen[str]) -> None:
     server = postgres_pid(data)
     os.kill(server, 0)  # signal 0 only checks that the process exists
 

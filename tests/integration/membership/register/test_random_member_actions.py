@@ -6,7 +6,7 @@ import asyncio
 from collections import Counter
 from collections.abc import Awaitable, Callable, Coroutine, Sequence
 from datetime import timedelta
-from typing import Any, ClassVar, TypeVar
+from typing import Any, ClassVar
 
 import pytest
 from hypothesis import settings
@@ -59,7 +59,6 @@ from tests.support.suite import ISSUER
 
 pytestmark = pytest.mark.slow
 
-T = TypeVar("T")
 
 UNITS = [Unit(number, f"示例{number}号公司") for number in (1, 2, 3)]
 REGISTRAR = Actor(Subject(ISSUER, "registrar"), frozenset({Role.REGISTRAR}))
@@ -93,10 +92,10 @@ class Membership(RuleBasedStateMachine):
         self.running: dict[str, str] = {}
         self.head = EMPTY_HEAD
 
-    def run(self, act: Coroutine[Any, Any, T]) -> T:
+    def run[T](self, act: Coroutine[Any, Any, T]) -> T:
         return self.runner.run(act)
 
-    async def attempt(self, act: Callable[[Transaction], Awaitable[T]]) -> T | None:
+    async def attempt[T](self, act: Callable[[Transaction], Awaitable[T]]) -> T | None:
         """Run ``act`` in a transaction. If it is rejected with a business error, roll back and return None."""
         try:
             async with self.database.begin() as tx:
@@ -155,7 +154,7 @@ class Membership(RuleBasedStateMachine):
         if signed is not None:
             self.member_ids[unit.identifier] = signed.member_id
 
-    def on_member(self, unit: Unit, act: Callable[[Transaction, str], Awaitable[T]]) -> T | None:
+    def on_member[T](self, unit: Unit, act: Callable[[Transaction, str], Awaitable[T]]) -> T | None:
         if (member_id := self.member_ids.get(unit.identifier)) is None:
             return None
         return self.run(self.attempt(lambda tx: act(tx, member_id)))

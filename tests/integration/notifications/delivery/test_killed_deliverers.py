@@ -82,7 +82,7 @@ class Unreliable:
 @asynccontextmanager
 async def delivering_processes(
     office: NotificationsOffice, count: int, module: str, smtp_url: str = ""
-) -> AsyncIterator[list["DeliveringProcess"]]:
+) -> AsyncIterator[list[DeliveringProcess]]:
     """Run ``count`` delivering processes until the block ends."""
     processes = [DeliveringProcess(office, module, smtp_url) for _ in range(count)]
     for process in processes:

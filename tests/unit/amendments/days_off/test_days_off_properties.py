@@ -100,7 +100,7 @@ def test_text_is_read_as_it_was_meant_or_rejected(kinds, least_accepted):
         texts, meaning = generate(random, kinds)
         try:
             entries = parse_days(texts).entries
-        except (DaysAmbiguous, DaysUnreadable):
+        except DaysAmbiguous, DaysUnreadable:
             continue
         assert set(entries) == set(meaning.items()), texts
         accepted += 1

@@ -62,7 +62,7 @@ class IntendedChange:
     def reworded(self) -> set[int]:
         return {article for article, _ in (*self.rewritten, *self.added)}
 
-    def excludes(self, other: "IntendedChange") -> bool:
+    def excludes(self, other: IntendedChange) -> bool:
         is_lost = self.repealed & {*other.reworded, *other.items, *other.repealed}
         return bool(is_lost or self.rewritten.keys() & other.rewritten.keys())
 

@@ -33,7 +33,7 @@ def initiating_unit_with_names(zh: str, en: str, person: str) -> InitiatingUnit 
     try:
         body = NameInitiatingUnits.model_validate({"units": [unit]})
         (kept,) = create_founding("d" * 64, body.initiating_units(ISSUER), NOW).units
-    except (ValidationError, UnitNotAcceptable):
+    except ValidationError, UnitNotAcceptable:
         return None
     return kept
 
