@@ -90,8 +90,8 @@ def fake_python(file, setup):
 @pytest.mark.parametrize(
     ("setup", "advice"),
     [
-        ("sys.version_info = (3, 10, 0)", "needs Python 3.11 to 3.14"),
-        ("sys.version_info = (3, 15, 0)", "needs Python 3.11 to 3.14"),
+        ("sys.version_info = (3, 14, 0)", "needs Python 3.15"),
+        ("sys.version_info = (3, 16, 0)", "needs Python 3.15"),
         ("sys.modules['ensurepip'] = None", "install the package python3-venv"),
     ],
 )
@@ -129,7 +129,7 @@ def test_uv_uses_the_settings_of_pip_and_a_broken_environment_is_repaired(projec
         "PIP_CONFIG_FILE": str(project / "pip.conf"),
         "PATH": f"{sys.prefix}/bin:{os.defpath}",
     }
-    fake_python(project / ".venv/bin/python", "sys.version_info = (3, 15, 0)")  # unsupported
+    fake_python(project / ".venv/bin/python", "sys.version_info = (3, 16, 0)")  # unsupported
 
     assert_uv_installs_from_the_mirror_of_pip(project, settings)
     assert_a_missing_pip_is_added_without_a_new_environment(project, settings)
