@@ -8,7 +8,7 @@ MAKEFLAGS += --no-print-directory
 BIN := .venv/bin
 PYTHON := $(BIN)/python
 INSTALLED := .venv/.installed
-LOCK_FILES := requirements.lock deploy/docker/requirements.lock
+LOCK_FILES := requirements.lock deploy/docker/requirements.lock deploy/small/requirements.lock
 compose = docker compose
 # A single test runs faster without worker processes.
 workers = $(if $(findstring ::,$(only)),0,auto)
@@ -207,12 +207,14 @@ migration: $(INSTALLED) ## write a migration for changed tables: `make migration
 	@$(PYTHON) -m deploy.dev.new_migration "$$service" "$$message"
 
 .PHONY: lock
-lock: $(INSTALLED) ## regenerate the lock files from pyproject.toml, for development and for the images; `upgrade=--upgrade` refreshes them
+lock: $(INSTALLED) ## regenerate the lock files from pyproject.toml, for development and for installations; `upgrade=--upgrade` refreshes them
 	@$(BIN)/uv pip compile --quiet --universal --generate-hashes --no-header --extra dev --extra embedded --extra tracing \
 	    --python-version 3.15 --output-file requirements.lock $(upgrade) pyproject.toml
 	@$(BIN)/uv pip compile --quiet --universal --generate-hashes --no-header --no-annotate \
 	    --python-version 3.15 --constraints requirements.lock --extra tracing \
 	    --output-file deploy/docker/requirements.lock pyproject.toml
+	@echo uv | $(BIN)/uv pip compile --quiet --universal --generate-hashes --no-header --no-annotate \
+	    --constraints requirements.lock --output-file deploy/small/requirements.lock -
 
 ## The virtual environment -----------------------------------------------------------------------
 

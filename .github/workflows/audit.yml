@@ -15,5 +15,5 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-python@v6
-        with: {python-version: "3.11"}  # that of the images: pip-audit skips packages that are for other versions
+        with: {python-version-file: .python-version}
       - run: make audit

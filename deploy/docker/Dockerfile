@@ -3,14 +3,14 @@
 #
 # COPY keeps the modes of the checkout, so each image runs chmod in case it was made with a strict umask.
 
-FROM python:3.11.16-slim-bookworm AS dependencies
+FROM python:3.15.3-slim-trixie AS dependencies
 ARG PIP_INDEX_URL
 COPY deploy/docker/requirements.lock .
 RUN python -m venv --without-pip /opt/gongyue \
  && pip --python /opt/gongyue/bin/python install --no-cache-dir --disable-pip-version-check --no-input \
         --require-hashes --only-binary :all: --requirement requirements.lock
 
-FROM python:3.11.16-slim-bookworm AS base
+FROM python:3.15.3-slim-trixie AS base
 ENV PATH=/opt/gongyue/bin:$PATH PYTHONUNBUFFERED=1 PYTHONDONTWRITEBYTECODE=1
 RUN useradd --uid 10001 --no-create-home --shell /usr/sbin/nologin gongyue \
  && install --directory --owner gongyue --mode 0700 /data

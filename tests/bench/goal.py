@@ -113,6 +113,4 @@ async def interleaved(*variants: Variant, repetitions: int = REPETITIONS) -> lis
 
 
 def p99(figures: Sequence[float]) -> float:
-    if len(figures) == 1:  # `quantiles` needs two before Python 3.13
-        return figures[0]
     return quantiles(figures, n=100, method="inclusive")[98]

@@ -23,7 +23,7 @@ OFFLINE = {"REDOCLY_TELEMETRY": "off", "REDOCLY_SUPPRESS_UPDATE_NOTICE": "true"}
 
 
 def run(folder, script, *arguments):
-    node = node_with("openapi-typescript@7", "typescript@5", "@redocly/cli@1.34")
+    node = node_with("openapi-typescript@7", "typescript@5", "@redocly/cli@2")
     command = [node, MODULES / script, *arguments]
     return subprocess.run(
         command, cwd=folder, env=OFFLINE, capture_output=True, text=True, check=False

@@ -89,7 +89,7 @@ async def printed(work, blocks, case, member, tmp_path_factory):
     (folder / "browser.mts").write_text(app.replace(blocks["app-token"], blocks["person"]))
 
     _token, install, *commands = blocks["commands"].splitlines()
-    await asyncio.to_thread(node_with, *install.split()[2:], "oidc-client-ts@3.3.0")
+    await asyncio.to_thread(node_with, *install.split()[2:], "oidc-client-ts@3.5.0")
     (folder / "node_modules").symlink_to(FOLDER / "node_modules")
     script = "\n".join(commands).replace("app.mts", "app.mts browser.mts")
     token = work.suite.issuer.token(sub=f"dev:{work.scenario.units[RESPONDENT]}")

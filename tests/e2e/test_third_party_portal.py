@@ -34,7 +34,7 @@ from tests.support.sign_in.oauth_client import authorization_url, code_exchange_
 from tests.support.sockets import listening
 
 HERE = Path(__file__).parent / "frontend"
-PACKAGES = ("oidc-client-ts@3.3.0", "openapi-fetch@0.14.0", "openid-client@6.8.1")
+PACKAGES = ("oidc-client-ts@3.5.0", "openapi-fetch@0.17.0", "openid-client@6.9.1")
 SCRIPTS = {
     "/oidc-client-ts.js": "oidc-client-ts/dist/browser/oidc-client-ts.min.js",
     "/openapi-fetch.js": "openapi-fetch/dist/index.mjs",

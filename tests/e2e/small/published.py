@@ -9,10 +9,12 @@ import pytest
 
 from deploy.service_definitions import services
 from tests.architecture.source_code import ROOT, SOURCE_PACKAGES
+from tests.support.bare.system import Locks
 from tests.support.deployment.publisher import SigningKey
 from tests.support.deployment.releases import next_release
 
 LOCK, BUILD = "deploy/docker/requirements.lock", "deploy/small/build"
+UV_LOCK = "deploy/small/requirements.lock"
 NEVER_READY = 'import sys, time\nif "serve" in sys.argv:\n    time.sleep(3600)\n'
 FAULTS = "/srv/faults"
 """The folder on the server whose files make the release ``fragile`` fail."""
@@ -103,9 +105,17 @@ class ReleaseRepository:
             file.write_text(file.read_text() + addition)
         self._release("fragile", "90.2.0")
 
-    def locks(self) -> list[str]:
-        """Return the pip lock file of each release."""
-        return [self._git("show", f"{commit}:{LOCK}") for commit in self.commits.values()]
+    def locks(self) -> Locks:
+        """Return the lock files of all releases. A release without uv runs on Debian's Python."""
+        locks = Locks()
+        for commit in self.commits.values():
+            packages = self._git("show", f"{commit}:{LOCK}")
+            if self._git("ls-tree", commit, UV_LOCK):
+                locks.for_debian.append(self._git("show", f"{commit}:{UV_LOCK}"))
+                locks.for_download.append(packages)
+            else:
+                locks.for_debian.append(packages)
+        return locks
 
     def packages(self) -> set[str]:
         """Return the apt packages that the manual and the releases need."""

@@ -42,7 +42,7 @@ def docs_example(folder: Path, name: str) -> str:
 
 
 def build_typescript_client(folder: Path) -> Command:
-    node = node_with("openapi-typescript@7", "openapi-fetch@0.14.0", "typescript@5")
+    node = node_with("openapi-typescript@7", "openapi-fetch@0.17.0", "typescript@5")
     modules = folder / "node_modules"
     modules.symlink_to(FOLDER / "node_modules")
     run(folder, node, modules / "openapi-typescript/bin/cli.js", "openapi.json", "-o", "gongyue.ts")

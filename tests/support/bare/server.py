@@ -4,6 +4,7 @@ The server has no outside network access, and shuts down when the process that s
 """
 
 import socket
+import ssl
 import subprocess
 import tempfile
 import time
@@ -15,7 +16,7 @@ from typing import Any, Self
 import httpx
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
-from tests.support.bare import system
+from tests.support.bare import python_download, system
 from tests.support.containers.machine import ADDRESS, Machine
 from tests.support.deployment.certificates import Authority, authority, pem
 
@@ -74,7 +75,7 @@ ExecStartPre=cp -rT /usr/local/share/authority /var/lib/caddy/.local/share/caddy
 class BareServer:
     """A fresh Debian server on which apt can install ``packages`` and pip can install the requirements in ``locks``.
 
-    ``locks`` holds the contents of lock files. Attributes:
+    uv can download Python there. Attributes:
 
     - ``authority``: the CA that the server trusts and that Caddy uses as its root.
     - ``root``: the path of the server's file system. Absolute symlinks in it resolve to the host's files.
@@ -88,7 +89,7 @@ class BareServer:
     def __init__(
         self,
         packages: Iterable[str],
-        locks: Iterable[str] = (),
+        locks: system.Locks | None = None,
         *,
         suite: str = system.SUITE,
         trusting: Authority | None = None,
@@ -97,7 +98,10 @@ class BareServer:
         self._memory = memory
         self._debian = system.debian(suite)
         self._packages = system.packages(suite, packages)
-        self._wheels = system.wheels(self._packages, locks)
+        locks = locks or system.Locks()
+        self._wheels = system.wheels(system.python_version(self._packages), locks.for_debian)
+        self._python = python_download.published()
+        self._python_wheels = system.wheels(python_download.VERSION, locks.for_download)
         self._trusting = trusting
 
     def __enter__(self) -> Self:
@@ -205,6 +209,11 @@ class BareServer:
         )
         self.write_file("/etc/systemd/system/caddy.service.d/authority.conf", _CADDY)
         self.write_file("/etc/profile.d/language.sh", "export LANG=C.UTF-8\n")
+        self.write_file("/etc/uv/uv.toml", python_download.UV_SETTINGS)
+        # The real download trusts the system's certificates. The stand-in looks for them where it was built.
+        trusted = self.root / ssl.get_default_verify_paths().openssl_cafile.lstrip("/")
+        trusted.parent.mkdir(parents=True, exist_ok=True)
+        trusted.symlink_to("/etc/ssl/certs/ca-certificates.crt")
         names = f"127.0.0.1 localhost\n127.0.1.1 server\n{ADDRESS} {HOST}\n"
         (self._machine.root / "run/hosts").write_text(names)
 
@@ -213,6 +222,8 @@ class BareServer:
             f"--directory={self._folder}/root",
             f"--bind-ro={self._packages}:/mnt/packages",
             f"--bind-ro={self._wheels}:/mnt/wheels",
+            f"--bind-ro={self._python}:{python_download.MOUNT}",
+            f"--bind-ro={self._python_wheels}:/mnt/python-wheels",
         ]
         console = self._folder / "console"
         with console.open("w") as log:

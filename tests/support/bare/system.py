@@ -7,6 +7,7 @@ import shutil
 import subprocess
 import sys
 from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field
 from pathlib import Path
 
 import pytest
@@ -28,7 +29,7 @@ mv root/var/lib/apt/lists root/etc/apt/sources.list .
 rm -f root/var/cache/apt/archives/*.deb root/var/cache/apt/*.bin
 mkdir -p root/var/lib/apt/lists/partial
 echo 'deb [trusted=yes] file:/mnt/packages ./' >root/etc/apt/sources.list
-printf '[global]\\nno-index = true\\nfind-links = /mnt/wheels\\n' >root/etc/pip.conf
+printf '[global]\\nno-index = true\\nfind-links = /mnt/wheels /mnt/python-wheels\\n' >root/etc/pip.conf
 : >root/etc/resolv.conf
 : >root/etc/machine-id
 echo server >root/etc/hostname
@@ -56,6 +57,14 @@ printf 'Date: %s\\nSHA256:\\n %s %s Packages\\n' \\
 """
 
 
+@dataclass(frozen=True)
+class Locks:
+    """The contents of lock files, for Debian's Python and for the one that the server downloads."""
+
+    for_debian: list[str] = field(default_factory=list)
+    for_download: list[str] = field(default_factory=list)
+
+
 def debian(suite: str) -> Path:
     """Return the root directory of a fresh Debian system. Skip the test if root access or the tools are missing."""
     if os.geteuid() != 0 or not all(map(shutil.which, ["debootstrap", "systemd-nspawn", "ip"])):
@@ -68,14 +77,16 @@ def packages(suite: str, names: Iterable[str]) -> Path:
     return build_cached(f"{suite}-packages", _PACKAGES, debian(suite).parent, *sorted(names))
 
 
-def wheels(source: Path, locks: Iterable[str]) -> Path:
-    """Download the wheels pinned in ``locks`` (the contents of lock files) and return their directory.
-
-    The wheels match the Python version in the apt repository ``source``.
-    """
+def python_version(source: Path) -> str | None:
+    """Return the version of Python in the apt repository ``source``, if it has one."""
     index = (source / "Packages").read_text()
-    python = re.search(r"^Package: python(3\.\d+)$", index, re.MULTILINE)
-    folder = FOLDER / f"wheels-{python[1].replace('.', '') if python else 'none'}"
+    found = re.search(r"^Package: python(3\.\d+)$", index, re.MULTILINE)
+    return found[1] if found else None
+
+
+def wheels(python: str | None, locks: Iterable[str]) -> Path:
+    """Download the wheels that ``locks`` pin for this version of Python, and return their directory."""
+    folder = FOLDER / f"wheels-{python}"
     # Join continuation lines, so that each requirement is one line.
     entries = {line for lock in locks for line in lock.replace("\\\n", "").splitlines()}
     with lock_folder(folder):
@@ -87,7 +98,7 @@ def wheels(source: Path, locks: Iterable[str]) -> Path:
             # pip accepts only one version of a package per run.
             batch = {entry.partition("==")[0]: entry for entry in missing}.values()
             pip = [sys.executable, "-m", "pip", "download", "--no-deps", "--only-binary=:all:"]
-            wanted = [f"--python-version={python[1]}", "--requirement=/dev/stdin"]
+            wanted = [f"--python-version={python}", "--requirement=/dev/stdin"]
             _run([*pip, *wanted], folder, "\n".join(batch))
             missing -= set(batch)
     return folder

@@ -5,7 +5,6 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from pathlib import Path
 
-import pytest
 from playwright.async_api import Browser, Page
 
 from tests.support.node import FOLDER, node_with
@@ -17,9 +16,6 @@ FRONTEND = Path(__file__).parents[2] / "e2e" / "frontend"
 async def oidc_provider(port: int, redirect: str, key_file: Path) -> AsyncIterator[None]:
     """Run the npm package ``oidc-provider``."""
     node = await asyncio.to_thread(node_with, "oidc-provider@9")
-    probe = await asyncio.create_subprocess_exec(node, "--eval", "URL.parse('')")
-    if await probe.wait():
-        pytest.skip("needs Node.js 20.18 or later")
 
     script = FOLDER / "issuer.mjs"
     script.write_text((FRONTEND / "issuer.mjs").read_text())
