@@ -16,7 +16,9 @@ from deploy.demo.caller import Caller
 from deploy.demo.member_list import invented_member_list
 from services.portal.sign_in import ACCESS_TOKEN_COOKIE
 from tests.architecture.source_code import ROOT, SOURCE_PACKAGES
+from tests.support.bare import python_download
 from tests.support.bare.server import BareServer
+from tests.support.bare.system import Locks
 from tests.support.eventually import eventually
 from tests.support.notifications.mailbox import mailbox
 
@@ -89,7 +91,12 @@ async def assert_check_reports_a_stopped_worker(run):
 async def test_every_command_of_the_manual_works_on_a_fresh_server(tmp_path):
     """An operator who pastes the manual's commands gets a server that works, can be upgraded and reports failures."""
     lock = (ROOT / "deploy/docker/requirements.lock").read_text()
-    with BareServer(PACKAGES, [lock], suite="bookworm", memory=2 * 1024**3) as server:
+    with BareServer(
+        PACKAGES, Locks(for_download=[lock]), suite="bookworm", memory=2 * 1024**3
+    ) as server:
+        server.run(
+            f"sudo tar -xf {python_download.MOUNT}/python.tar.gz -C /usr/local --strip-components 1"
+        )
         publish(tmp_path)
         shutil.copytree(tmp_path / ".git", server.root / "srv/published")
         tls, listener = server.authority.server_context(MAIL_HOST), server.listen(MAIL_HOST, 465)

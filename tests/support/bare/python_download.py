@@ -17,8 +17,8 @@ MOUNT = "/mnt/python"
 UV_SETTINGS = f'python-downloads-json-url = "file://{MOUNT}/downloads.json"\n'
 
 _ARCHIVE = """
-tar --create --directory "$1" --exclude '*/site-packages/*' --exclude __pycache__ --transform 's,^[.],python,S' . |
-    gzip --fast >python.tar.gz
+tar --create --directory "$1" --exclude '*/site-packages/*' --exclude __pycache__ \\
+    --transform 's,^,python/,S' bin lib | gzip --fast >python.tar.gz
 """
 
 
