@@ -6,7 +6,7 @@ import math
 import re
 import sys
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from itertools import pairwise
@@ -24,24 +24,30 @@ from pypdf.generic import (
     NumberObject,
     PdfObject,
 )
+from pypdf.generic._font import Font  # the public interface has no glyph widths
 
 from services.amendments.convention.domain.labels import CHINESE
 from services.amendments.text_import.domain.extraction import Extraction, ExtractionFailure
 from services.amendments.text_import.domain.pdf_layout import PdfPage, PrintedRow, read_pages
 from services.amendments.text_import.domain.raised_text import with_scripts
-from services.amendments.text_import.domain.typography import printed_width, without_radicals
+from services.amendments.text_import.domain.typography import without_radicals
 
 MAX_PAGES = 500
 MIN_CURVES = 200
 """A page with this many curves may have text that was converted to outlines."""
 MIN_GAP = 250
 """The narrowest gap that can hold a character, in thousandths of the font size."""
+MAX_KERNING = 1000
+"""The widest step back that only places an accent or tightens punctuation, in thousandths of the font size."""
 MIN_MOVE_BACK = 5
 """The distance in points from which a move to the left is more than an accent or text printed twice."""
 MIN_RISE = 0.5
 MAX_RISE = 9
 """The distances in points between which a move up or down may start an exponent or index."""
 _MOVE_OPERATORS = (b"BT", b"Td", b"TD", b"Tm", b"T*", b"'", b'"')
+_SHOW_OPERATORS = (b"Tj", b"TJ", b"'", b'"')
+_DECODER_LOGGERS = ("pypdf.filters", "pypdf._codecs._predictors")
+"""A warning from one of these means that compressed data was lost."""
 _INVISIBLE = 3
 """The text rendering mode with which OCR programs lay their text over a scan."""
 _NUMBER_SUFFIXES = tuple("章节節条條")
@@ -60,11 +66,22 @@ def read_pdf(data: bytes) -> Extraction | ExtractionFailure:
     finally:
         logger.removeHandler(log)
 
-    if any(record.name == "pypdf.filters" for record in log.buffer):  # compressed data was lost
+    records = [record for record in log.buffer if not _is_needless_advice(record)]
+    if any(record.name in _DECODER_LOGGERS for record in records):
         return "damaged"
-    if log.buffer and isinstance(outcome, Extraction):
+    if records and isinstance(outcome, Extraction):
         return replace(outcome, warnings=outcome.warnings | {"repaired"})
     return outcome
+
+
+def _is_needless_advice(record: logging.LogRecord) -> bool:
+    """Recognize pypdf's advice to install fontTools for a font whose characters the file already maps to Unicode."""
+    font = record.args.get("font_dictionary") if isinstance(record.args, Mapping) else None
+    return (
+        str(record.msg).startswith("fontTools is required")
+        and isinstance(font, DictionaryObject)
+        and "/ToUnicode" in font
+    )
 
 
 def _read_file(data: bytes) -> Extraction | ExtractionFailure:
@@ -81,29 +98,111 @@ def _read_file(data: bytes) -> Extraction | ExtractionFailure:
 
     if len(reader.pages) > MAX_PAGES:
         return "too_large"
-    return read_pages([_read_page(page) for page in reader.pages])
+    fonts: dict[int, Font] = {}
+    return read_pages([_read_page(page, fonts) for page in reader.pages])
+
+
+@dataclass
+class _Pen:
+    """Measures the distance from the last move, because pypdf reports the position of that move for all text after it.
+
+    pypdf names the font only when a piece ends, so ``shown`` keeps the strings and gaps until then, each with the
+    spacing that applies to it. ``fonts`` has the parsed fonts of the file by the identity of their dictionaries.
+    """
+
+    fonts: dict[int, Font]
+    distance: float = 0
+    shown: list[tuple[bytes | float, dict[bytes, float]]] = field(default_factory=list)
+    _spacing: dict[bytes, float] = field(default_factory=lambda: {b"Tc": 0, b"Tw": 0, b"Tz": 100})
+    _saved: list[dict[bytes, float]] = field(default_factory=list)
+
+    def on_operator(self, operator: bytes, operands: Sequence[Any]) -> None:
+        """Follow the moves, the shown text, and the character spacing, word spacing and horizontal scale."""
+        if operator in _MOVE_OPERATORS:
+            self.distance = 0
+
+        match operator, operands:
+            case b"q", _:
+                self._saved.append(self._spacing)
+            case b"Q", _ if self._saved:
+                self._spacing = self._saved.pop()
+            case _, [int() | float() as value] if operator in self._spacing:
+                self._spacing = self._spacing | {operator: float(value)}
+            case b'"', [int() | float() as words, int() | float() as characters, _]:
+                self._spacing = self._spacing | {b"Tw": float(words), b"Tc": float(characters)}
+
+        self.shown += [(element, self._spacing) for element in _shown_by(operator, operands)]
+
+    def advance(self, resource: DictionaryObject | None, size: float) -> tuple[float, float]:
+        """Move over a piece, and return the distances at which its text starts and ends, in units of text space."""
+        edges: list[float] = []
+        for element, spacing in self.shown:
+            scale = spacing[b"Tz"] / 100 / 1000
+            if not isinstance(element, bytes):
+                self.distance -= element * size * scale
+                continue
+
+            font = self._font(resource)
+            edges.append(self.distance)
+            self.distance += scale * font.get_advance(
+                font.decode(element),
+                font_size=size,
+                character_spacing=spacing[b"Tc"],
+                word_spacing=spacing[b"Tw"],
+            )
+            edges.append(self.distance)
+
+        self.shown = []
+        return (edges[0], edges[-1]) if edges else (self.distance, self.distance)
+
+    def _font(self, resource: DictionaryObject | None) -> Font:
+        if id(resource) not in self.fonts:
+            self.fonts[id(resource)] = (
+                Font.from_font_resource(resource) if resource else Font.from_core_font_name()
+            )
+        return self.fonts[id(resource)]
+
+
+def _shown_by(operator: bytes, operands: Sequence[Any]) -> list[bytes | float]:
+    """Return the strings that an operator draws, and the gaps that ``TJ`` puts between them.
+
+    Gaps are in thousandths of the font size, and negative ones move right.
+    """
+    if operator not in _SHOW_OPERATORS or not operands:
+        return []
+    if operator == b"TJ" and isinstance(operands[0], ArrayObject):
+        return [element for element in operands[0] if isinstance(element, bytes | int | float)]
+    return [operands[-1]] if isinstance(operands[-1], bytes) else []
+
+
+def _is_gap(element: object) -> bool:
+    return isinstance(element, int | float) and -element >= MIN_GAP
+
+
+def _is_step_back(element: object) -> bool:
+    return isinstance(element, int | float) and element > MAX_KERNING
 
 
 @dataclass
 class _Visitor:
     """Collects the pieces of text on a page, each with its angle in degrees, and counts the drawing operators.
 
-    pypdf reports the same position for all pieces up to the next move. ``_advance`` estimates their distance from it in
-    font sizes. ``_kerning`` is the sum of the gaps inside the current piece. ``gaps`` has the pairs of pieces that only a
-    wide gap separates. ``moves_back`` says that text was drawn to the left of the text before it on the same line, which
-    pypdf can report as one piece. ``leaves_baseline`` says the same of text that was drawn a little higher or lower.
+    ``moves_back`` says that text was drawn to the left of the text before it on the same line, which pypdf can report as
+    one piece. ``leaves_baseline`` says the same of text that was drawn a little higher or lower.
+
+    A page that was split at its gaps is read with a ``pen``. Then ``ends`` has the position at which each piece ends, and
+    ``gaps`` has the pairs of pieces that only a wide gap separates.
     """
 
+    pen: _Pen | None = None
     pieces: list[tuple[int, PrintedRow]] = field(default_factory=list)
     operators: Counter[bytes] = field(default_factory=Counter)
     gaps: set[tuple[PrintedRow, PrintedRow]] = field(default_factory=set)
+    ends: dict[PrintedRow, float] = field(default_factory=dict)
     has_invisible_text: bool = False
     has_text_rise: bool = False
     moves_back: bool = False
     leaves_baseline: bool = False
-    is_split: bool = False
-    _advance: float = 0
-    _kerning: float = 0
     _space: str = ""
     _follows_gap: bool = False
     _drawn_at: tuple[float, float] = (-math.inf, -math.inf)
@@ -111,10 +210,7 @@ class _Visitor:
     def on_operator(
         self, operator: bytes, operands: Sequence[Any], cm: list[float], tm: list[float]
     ) -> None:
-        """Count a PDF operator, note invisible and raised text, and track the position in the text.
-
-        ``TJ`` draws strings with gaps between them. These count only when a page is reread in pieces (``is_split``).
-        """
+        """Count a PDF operator, note invisible and raised text, and track the position in the text."""
         self.operators[operator] += 1
         if operator == b"Tr" and list(operands) == [_INVISIBLE]:
             self.has_invisible_text = True
@@ -127,29 +223,34 @@ class _Visitor:
             *_, x, y = mult(tm, cm)
             last_x, last_y = self._drawn_at
             self.moves_back |= abs(y - last_y) < 1 and x < last_x - MIN_MOVE_BACK
+            self.moves_back |= any(map(_is_step_back, _shown_by(operator, operands)[1:]))
             self.leaves_baseline |= x > last_x and MIN_RISE < abs(y - last_y) < MAX_RISE
             self._drawn_at = (x, y)
 
-        if operator in _MOVE_OPERATORS:
-            self._advance = 0
-            self._kerning = 0
-        elif operator == b"TJ" and self.is_split:
-            # Gaps are in thousandths of the font size, and negative ones move right. A leading gap shifts the start of
-            # the piece.
-            gaps = [
-                -element / 1000 if isinstance(element, int | float) else 0
-                for element in operands[0]
-            ]
-            self._advance += sum(gaps[:1])
-            self._kerning += sum(gaps[1:])
-            self._follows_gap |= sum(gaps[:1]) >= MIN_GAP / 1000
+        if self.pen:
+            self.pen.on_operator(operator, operands)
 
-    def on_text(self, text: str, cm: list[float], tm: list[float], _: Any, size: float) -> None:
+    def on_text(
+        self,
+        text: str,
+        cm: list[float],
+        tm: list[float],
+        font: DictionaryObject | None,
+        size: float,
+    ) -> None:
         """Record a piece of text with its angle, rounded to ten degrees, and its position along that direction.
 
         ``cm`` and ``tm`` are the current transformation matrix and the text matrix. Blank text becomes a space before
         the next piece of the same line.
         """
+        start = end = 0.0
+        if self.pen and text != "\n":  # a line break is reported before the text that causes it
+            is_gap = [_is_gap(element) for element, _ in self.pen.shown] == [True]
+            start, end = self.pen.advance(font, size)
+            if is_gap:  # pypdf makes it a space, but text that is drawn later may fill it
+                self._follows_gap = True
+                return
+
         text = text.replace("\n", "")
         if not text.strip():
             self._space += text
@@ -160,8 +261,9 @@ class _Visitor:
         cos = math.cos(angle)
         sin = math.sin(angle)
         height = abs(size * (up_y * cos - up_x * sin))
-        start = x * cos + y * sin + self._advance * height
-        piece = PrintedRow(text, x=start, y=y * cos - x * sin, size=height)
+        origin = x * cos + y * sin
+        scale = math.hypot(right_x, right_y)
+        piece = PrintedRow(text, x=origin + start * scale, y=y * cos - x * sin, size=height)
 
         if self._space and self.pieces:
             _angle, previous = self.pieces[-1]
@@ -172,10 +274,8 @@ class _Visitor:
             _angle, previous = self.pieces[-1]
             self.gaps.add((previous, piece))
         self.pieces.append((round(math.degrees(angle) / 10) * 10, piece))
+        self.ends[piece] = origin + end * scale
 
-        if self.is_split:
-            self._advance += printed_width(text.strip()) / 2 + self._kerning
-        self._kerning = 0
         self._space = ""
         self._follows_gap = False
 
@@ -197,7 +297,7 @@ class _Visitor:
         )
 
 
-def _read_page(page: PageObject) -> PdfPage:
+def _read_page(page: PageObject, fonts: dict[int, Font]) -> PdfPage:
     """Return the printed lines of a page. If pieces are out of order or off the baseline, reread it in smaller ones."""
     visitor = _Visitor()
     upright, slanted = visitor.read(page)
@@ -212,10 +312,10 @@ def _read_page(page: PageObject) -> PdfPage:
     )
     if is_out_of_order or visitor.leaves_baseline:
         _split_at_gaps(page)
-        split_visitor = _Visitor(is_split=True)
+        split_visitor = _Visitor(_Pen(fonts))
         pieces, _ = split_visitor.read(page)
         lines = [
-            _in_reading_order(line, split_visitor.gaps)
+            _in_reading_order(line, split_visitor.gaps, split_visitor.ends)
             for line in _group_into_lines(pieces, reach=1.5)
         ]
 
@@ -240,7 +340,9 @@ def _read_page(page: PageObject) -> PdfPage:
 
 
 def _in_reading_order(
-    line: Sequence[PrintedRow], gaps: set[tuple[PrintedRow, PrintedRow]]
+    line: Sequence[PrintedRow],
+    gaps: set[tuple[PrintedRow, PrintedRow]],
+    ends: Mapping[PrintedRow, float],
 ) -> list[PrintedRow]:
     """Sort the pieces of a line, and put a space into each gap that stays empty, except in Chinese text.
 
@@ -250,10 +352,12 @@ def _in_reading_order(
     has_chinese = any(CHINESE.search(piece.text) for piece in line)
 
     spaced = ordered[:1]
+    end = -math.inf
     for previous, piece in pairwise(ordered):
         # A margin number is drawn by itself, so only its distance shows the gap.
-        is_apart = piece.x - previous.x > previous.length + piece.size / 2
-        has_gap = (previous, piece) in gaps or (previous is ordered[0] and is_apart)
+        end = max(end, ends[previous])
+        is_apart = piece.x - end > (piece.size / 2 if previous is ordered[0] else piece.size)
+        has_gap = (previous, piece) in gaps or is_apart
         is_latin = not has_chinese or (previous.text[-1] + piece.text[0]).isascii()
         spaced.append(replace(piece, text=f" {piece.text}") if has_gap and is_latin else piece)
     return spaced
@@ -280,6 +384,7 @@ def _split_forms(
     names = [
         operands[0] for operands, operator in content.operations if operator == b"Do" and operands
     ]
+    inherited = owner.get_inherited("/Resources")
     resources = _copy_entry(owner, "/Resources")
     forms = _copy_entry(resources, "/XObject")
     originals = DictionaryObject(forms)
@@ -293,6 +398,8 @@ def _split_forms(
             if id(form) not in copies:
                 copy = _split_stream(form, page)
                 copy.update(form)
+                if not form.get_inherited("/Resources"):  # it uses the fonts of its owner
+                    copy[NameObject("/Resources")] = inherited
                 copies[id(form)] = copy
                 _split_forms(copy, copy, page, copies)
             forms[name] = copies[id(form)]
@@ -307,7 +414,7 @@ def _copy_entry(owner: DictionaryObject, key: str) -> DictionaryObject:
 
 
 def _split_stream(stream: PdfObject, page: PageObject) -> ContentStream:
-    """Return a copy of a content stream with a transformation before each move and each wide gap.
+    """Return a copy of a content stream with a transformation before each move and around each wide gap or step back.
 
     pypdf ends a piece at every transformation, also at one that changes nothing.
     """
@@ -326,9 +433,10 @@ def _split_stream(stream: PdfObject, page: PageObject) -> ContentStream:
         # TJ draws an array of strings, in which a negative number is a gap.
         parts = [ArrayObject()]
         for element in operands[0]:
-            if isinstance(element, int | float) and -element >= MIN_GAP:
-                parts.append(ArrayObject())
-            parts[-1].append(element)
+            if _is_gap(element) or _is_step_back(element):
+                parts += [ArrayObject([element]), ArrayObject()]
+            else:
+                parts[-1].append(element)
         for part in parts:
             operations.append(separator)
             operations.append(([part], operator))

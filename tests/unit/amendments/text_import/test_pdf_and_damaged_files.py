@@ -1,13 +1,14 @@
 """PDF files, and the errors for files that cannot be read."""
 
 import io
+import zlib
 from zipfile import ZipFile
 
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 from pypdf import PdfWriter
-from pypdf.generic import DictionaryObject, NameObject, StreamObject
+from pypdf.generic import DictionaryObject, NameObject, NumberObject, StreamObject
 
 from services.amendments.text_import.domain.extraction import Extraction
 from services.amendments.text_import.domain.pdf_layout import PdfPage, PrintedRow, read_pages
@@ -68,6 +69,10 @@ def test_quotation_marks_that_are_drawn_separately_return_to_their_place():
         parse_file(PDF).text
         == f"{CORRECT_PDF_TEXT}第九条 本公约所称“茶叶”，不包括“代用茶”。\n{HEADER}"
     )
+
+
+def test_an_intact_pdf_with_embedded_fonts_is_not_called_repaired():
+    assert parse_file(PDF).warnings == {"pdf_paragraphs"}
 
 
 def test_only_an_indent_starts_a_paragraph():
@@ -220,6 +225,65 @@ def test_a_gap_that_holds_a_character_is_no_space():
     found = parse_file(drawn_pdf(f"{line} 1 0 0 1 141 700 Tm (-) Tj {margin_number}"))
 
     assert found.text == "12 A member-s dues are payable."
+
+
+@pytest.mark.parametrize(
+    ("operators", "text"),
+    [
+        ("100 700 Td [(The dues are 30) 10000 (12)] TJ", "12 The dues are 30"),
+        ("300 700 Td [(12) 21000 (30 days are allowed)] TJ", "30 days are allowed 12"),
+    ],
+    ids=["left", "right"],
+)
+def test_a_step_back_keeps_a_margin_number_apart_from_the_text(operators, text):
+    assert parse_file(drawn_pdf(operators)).text == text
+
+
+@pytest.mark.parametrize(
+    ("spacing", "width"),
+    [("", 62.2), ("-1 Tc", 48.2), ("-2 Tw", 58.2), ("70 Tz", 43.5), ("q 9 Tc Q", 62.2)],
+)
+def test_an_exponent_stays_with_its_number_after_narrow_letters(spacing, width):
+    file = drawn_pdf(
+        f"{spacing} 100 700 Td [(The limit is) -333 (10)] TJ"
+        f" /F1 7 Tf {width} 3.6 Td (4) Tj /F1 10 Tf 3.9 -3.6 Td [-333 (in tea.)] TJ"
+    )
+
+    assert parse_file(file).text == "The limit is 10⁴ in tea."
+
+
+def with_content(change):
+    """Return a file of one line beside a margin number, after ``change`` has got its page and content stream."""
+    file = drawn_pdf("100 700 Td (Dues are payable.) Tj -30 0 Td (12) Tj")
+    writer, changed = PdfWriter(clone_from=io.BytesIO(file)), io.BytesIO()
+    change(writer.pages[0], writer.pages[0]["/Contents"])
+    writer.write(changed)
+    return changed.getvalue()
+
+
+def test_a_form_without_resources_uses_the_fonts_of_its_page():
+    def move_into_form(page, content):
+        form = StreamObject()
+        form.set_data(content.get_data())
+        form[NameObject("/Subtype")] = NameObject("/Form")
+        page["/Resources"][NameObject("/XObject")] = DictionaryObject({NameObject("/Fx1"): form})
+        content.set_data(b"/Fx1 Do")
+
+    found = parse_file(with_content(move_into_form))
+
+    assert found == Extraction("12 Dues are payable.", frozenset({"pdf_paragraphs"}))
+
+
+def test_compressed_data_that_ends_within_a_row_is_damaged():
+    def cut_short(_page, content):
+        content.set_data(zlib.compress(b"\0" + content.get_data() + b" "))
+        parameters = {"/Predictor": 12, "/Columns": 80}
+        content[NameObject("/Filter")] = NameObject("/FlateDecode")
+        content[NameObject("/DecodeParms")] = DictionaryObject(
+            {NameObject(key): NumberObject(value) for key, value in parameters.items()}
+        )
+
+    assert parse_file(with_content(cut_short)) == "damaged"
 
 
 def limit_with(text, *, size=6.5, x=161.7, y=703.5):
