@@ -5,6 +5,7 @@ import logging
 import math
 import re
 import sys
+import zlib
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
@@ -20,9 +21,11 @@ from pypdf.generic import (
     ArrayObject,
     ContentStream,
     DictionaryObject,
+    EncodedStreamObject,
     NameObject,
     NumberObject,
     PdfObject,
+    StreamObject,
 )
 from pypdf.generic._font import Font  # the public interface has no glyph widths
 
@@ -99,7 +102,24 @@ def _read_file(data: bytes) -> Extraction | ExtractionFailure:
     if len(reader.pages) > MAX_PAGES:
         return "too_large"
     fonts: dict[int, Font] = {}
-    return read_pages([_read_page(page, fonts) for page in reader.pages])
+    pages = [_read_page(page, fonts) for page in reader.pages]
+    if any(map(_has_wrong_checksum, reader.resolved_objects.values())):
+        return "damaged"
+    return read_pages(pages)
+
+
+def _has_wrong_checksum(stream: PdfObject | None) -> bool:
+    """Check a compressed stream, except a picture. pypdf drops a wrong checksum silently, and returns changed words."""
+    if not isinstance(stream, EncodedStreamObject) or stream.get("/Subtype") == "/Image":
+        return False
+    if stream.get("/Filter") not in ("/FlateDecode", ["/FlateDecode"]):
+        return False
+
+    try:
+        zlib.decompressobj().decompress(StreamObject.get_data(stream))
+    except zlib.error:
+        return True
+    return False
 
 
 @dataclass

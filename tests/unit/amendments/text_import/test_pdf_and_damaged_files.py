@@ -218,6 +218,20 @@ def test_gaps_between_english_words_are_spaces_beside_a_margin_number(line, new_
     assert parse_file(file).text == "12 Dues are payable in March."
 
 
+def test_changed_words_in_a_compressed_page_are_refused_because_of_its_checksum():
+    page = b"BT /F1 10 Tf 100 700 Td (Dues are 100 a year.) Tj ET"
+    stored = zlib.compress(page, level=0)  # leaves the words readable, so that one can be changed
+    writer, file = PdfWriter(clone_from=io.BytesIO(drawn_pdf(""))), io.BytesIO()
+    content = StreamObject()
+    content.set_data(stored)
+    content[NameObject("/Filter")] = NameObject("/FlateDecode")
+    writer.pages[0].replace_contents(content)
+    writer.write(file)
+    assert parse_file(file.getvalue()).text == "Dues are 100 a year."
+
+    assert parse_file(file.getvalue().replace(b"are 100", b"are 900")) == "damaged"
+
+
 def test_a_gap_that_holds_a_character_is_no_space():
     line = "1 0 0 1 100 700 Tm [(A member) -500 (s dues are payable.)] TJ ET BT"
     margin_number = "ET BT 1 0 0 1 70 700 Tm (12) Tj"
