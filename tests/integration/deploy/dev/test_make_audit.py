@@ -15,11 +15,11 @@ pytestmark = pytest.mark.slow
 
 
 def advisories(vulnerable):
-    """Return an app with the query API of OSV, which knows one vulnerability in the package ``vulnerable``."""
+    """Return an app with the query API of OSV, which knows one vulnerability in each of ``vulnerable``."""
 
     async def query(request):
         package = (await request.json())["package"]
-        if package["name"] != vulnerable:
+        if package["name"] not in vulnerable:
             return JSONResponse({})
 
         affected = {"package": package, "ranges": [{"type": "ECOSYSTEM", "events": []}]}
@@ -41,7 +41,7 @@ async def make_audit(vulnerable, cache):
 
 
 async def test_the_audit_passes_without_a_finding(tmp_path):
-    audit = await make_audit(vulnerable=None, cache=tmp_path)
+    audit = await make_audit(vulnerable=(), cache=tmp_path)
 
     assert audit.returncode == 0, audit.stderr
 
@@ -49,7 +49,8 @@ async def test_the_audit_passes_without_a_finding(tmp_path):
 async def test_the_audit_fails_and_reports_a_finding_in_each_lock_file(tmp_path):
     lock_files = [*ROOT.glob("*.lock"), *ROOT.glob("deploy/**/*.lock")]
 
-    audit = await make_audit(vulnerable="pypdf", cache=tmp_path)
+    audit = await make_audit(vulnerable=("pypdf", "uv"), cache=tmp_path)
 
     assert audit.returncode != 0
-    assert audit.stdout.count("TEST-1") == len(lock_files)
+    _, *reports = audit.stdout.split("audit of ")
+    assert ["TEST-1" in report for report in reports] == [True] * len(lock_files)
