@@ -58,11 +58,12 @@ create_environment() {
     "$base" -m venv --clear .venv
 }
 
-# Prints a setting of `pip install`, with pip's own order of precedence.
+# Prints an option of `pip install`, if it is set. `pip config list` does not show which file takes precedence.
 pip_setting() {
-    for section in :env: install global; do
-        printf '%s\n' "$pip_settings" | sed -n "s/^$section\.$1='\(.*\)'$/\1/p"
-    done | head -n 1
+    $python -c "
+from pip._internal.commands import create_command
+options, _ = create_command('install').parse_args([])
+print(options.$1 or '')"
 }
 
 install_with_pip() {
@@ -72,13 +73,12 @@ install_with_pip() {
 
 # uv is several times faster than pip, but ignores pip's settings. It is given pip's mirror, certificates and proxy.
 install_with_uv() (
-    pip_settings=$($python -m pip config list)
-    [ -z "$(pip_setting no-index)" ] || return 1
+    mirror=$(pip_setting index_url) || return 1
+    [ -z "$(pip_setting no_index)" ] || return 1
 
-    mirror=$(pip_setting index-url)
     certificates=$(pip_setting cert)
     proxy=$(pip_setting proxy)
-    [ -z "$mirror" ] || export UV_DEFAULT_INDEX="${UV_DEFAULT_INDEX:-$mirror}"
+    export UV_DEFAULT_INDEX="${UV_DEFAULT_INDEX:-$mirror}"
     [ -z "$certificates" ] || export SSL_CERT_FILE="$certificates"
     [ -z "$proxy" ] || export HTTP_PROXY="$proxy" HTTPS_PROXY="$proxy"
 
