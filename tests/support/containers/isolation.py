@@ -29,7 +29,8 @@ def host_mounts() -> dict[Path, Path]:
     python = Path(sys.base_prefix).resolve()
     folders = {path: path for path in _SYSTEM if not path.is_symlink()}
     if not python.is_relative_to("/usr"):
-        folders[python] = python
+        # `.venv` can reach its Python through a link, as with pyenv.
+        folders |= dict.fromkeys((python, Path(sys.base_prefix)), python)
     if programs := os.environ.get(PROGRAMS):  # noqa: TID251 - importing the settings would slow down each command
         folders |= dict.fromkeys((Path(programs), Path("/opt/pinned")), Path(programs))
     tools = Path(__file__).parents[3] / ".cache/tools"
