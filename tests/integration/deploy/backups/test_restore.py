@@ -215,13 +215,13 @@ def assert_the_part_file_of_a_killed_backup_is_reported(folder: Path) -> None:
 
 
 def assert_an_existing_file_is_not_overwritten(file: Path) -> None:
-    saved = file.read_bytes()
+    saved, files = file.read_bytes(), set(file.parent.iterdir())
 
     second = CliRunner().invoke(app, ["backup", str(file)])
 
     assert second.exit_code == 1
     assert "The file exists already" in second.output
-    assert list(file.parent.iterdir()) == [file]
+    assert set(file.parent.iterdir()) == files
     assert file.read_bytes() == saved
 
 
