@@ -104,8 +104,8 @@ class ImportText(Body):
             default_factory=list,
             max_length=50,
             description=(
-                "If empty, the sectors of the Internet industry apply. For an association without sectors, pass one"
-                " sector with the key `general`."
+                "If empty, the present sectors stay. Before the first import, they are those of the Internet industry."
+                " For an association without sectors, pass one sector with the key `general`."
             ),
         ),
     ]

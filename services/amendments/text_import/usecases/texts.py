@@ -237,14 +237,14 @@ async def mark_text_in_use(tx: Transaction) -> None:
 def _build_rulebook(source: TextImport, newest: Rulebook, articles: Collection[str]) -> Rulebook:
     """Build the next rulebook version from the reference rulebook and the rules and sectors of an import.
 
-    Returns ``newest`` if the content would be the same.
+    An import without sectors keeps those of ``newest``. Returns ``newest`` if the content would be the same.
     """
     base_entries = entries_for_text(
         REFERENCE_RULEBOOK, source.articles, articles, are_stated=source.states_rules
     )
     changed = apply_rule_changes(Rulebook(1, base_entries), source.rules, ALL_ENTRIES)
     entries = tuple(changed.entries.values())
-    sectors = tuple(source.sectors) or REFERENCE_RULEBOOK.sectors
+    sectors = tuple(source.sectors) or newest.sectors
 
     rulebook = Rulebook(newest.version + 1, entries, sectors)
     is_same = (rulebook.entries, rulebook.sectors) == (newest.entries, newest.sectors)

@@ -7,6 +7,7 @@ from datetime import timedelta
 import pytest
 
 from shared.isolation import PARSERS
+from tests.support.amendments.convention import convention_import_body
 from tests.support.data import DATA
 
 EXTRACTIONS, SECTORS = "/v1/convention/extractions", "/v1/sectors"
@@ -70,6 +71,15 @@ async def test_a_sector_cannot_be_listed_twice(office):
     refused = await office.secretary.request("PUT", SECTORS, repeated, expect=422)
 
     assert refused.json()["code"] == "sector_repeated"
+
+
+async def test_a_repeated_import_without_sectors_keeps_those_of_the_association(empty):
+    own = convention_import_body(sectors=[ROAD])
+    await empty.secretary.post("/v1/convention/imports", own, expect=201)
+
+    await empty.secretary.post("/v1/convention/imports", convention_import_body(), expect=201)
+
+    assert (await empty.public.get("/v1/rulebook"))["sectors"] == [ROAD]
 
 
 async def schedule_a_shorter_answer_period(office, day):
