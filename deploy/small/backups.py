@@ -43,10 +43,11 @@ _TIME = "%Y-%m-%d-%H%M%S"
 NAME = re.compile(r"gongyue-(\d{4}-\d\d-\d\d-\d{6})-([0-9a-f]{6})\.zip(\.age)?")
 
 
-def make(release: Path = RELEASE) -> Path:
+def make(release: Path = RELEASE, *, was_in_use: bool = False) -> Path:
     """Back up data, settings and keys to a local file that only root can read, and return its path.
 
-    ``release`` is the one that runs on the databases. Expired local backups are deleted. Raises ``Stop`` or ``OSError`` on failure.
+    ``release`` is the one that runs on the databases. ``was_in_use`` is passed to ``extend_lists``. Expired local
+    backups are deleted. Raises ``Stop`` or ``OSError`` on failure.
     """
     current_settings = settings.read()
     zone = ZoneInfo(current_settings.get("GONGYUE_ZONE", "Asia/Shanghai"))
@@ -59,7 +60,7 @@ def make(release: Path = RELEASE) -> Path:
 
         draft = folder / f"gongyue-{now:{_TIME}}-{server_mark()}.zip"
         run(release / "gongyue", "backup", draft, settings=current_settings)
-        lists.extend(BACKUPS, source=folder)
+        extend_lists(folder, was_in_use=was_in_use)
 
         with ZipFile(draft, "a") as archive:
             archive.writestr(SETTINGS, format_env(settings.portable(current_settings)))
@@ -67,6 +68,16 @@ def make(release: Path = RELEASE) -> Path:
         with draft.open("rb") as file:  # `back` deletes the databases that this saves
             os.fsync(file.fileno())
         return draft.rename(BACKUPS / draft.name)
+
+
+def extend_lists(source: Path, *, was_in_use: bool) -> None:
+    """Add the deletions and removals of a new backup, which are in the folder ``source``, to the server's lists.
+
+    On standby they may be trials, which a later restore must not repeat on the real data. They are then listed only if
+    the operator has said that the server ``was_in_use``, or by the first backup after it takes over.
+    """
+    if was_in_use or not standby.is_on():
+        lists.extend(BACKUPS, source=source)
 
 
 def exempt_from_cleanup(file: Path, label: str) -> Path:

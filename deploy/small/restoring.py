@@ -62,6 +62,7 @@ def restore(file: Path | None, env: Path | None, sign_in: Path | None, options: 
             answers.is_yes,
         ):
             raise Stop("未作任何更改。", "Nothing was changed.")
+        was_in_use = _ask_whether_in_use()
 
         with server_lock():
             _gather_lists(file)
@@ -71,10 +72,21 @@ def restore(file: Path | None, env: Path | None, sign_in: Path | None, options: 
                 _key_files(sign_in_archive),
                 options,
                 is_own=backups.is_own(backup_name),
+                was_in_use=was_in_use,
             )
             # From now on, this server also deletes the expired backups of the server that made this backup.
             backups.adopt_backups(backup_name)
             starting.start()
+
+
+def _ask_whether_in_use() -> bool:
+    """Find out whether the association has worked with the current data. Only a server on standby can be a trial."""
+    return not standby.is_on() or ask(
+        "本服务器处于待命状态。协会是否正式使用过它？回答 yes，在这里删除、撤回或终止的各项也会在恢复的数据中重新执行；只是演练的，请回答 no。",
+        "This server is on standby. Has the association used it for real work? If yes, what was deleted, withdrawn or"
+        " ended here is also removed from the restored data. If it was only a test, answer no.",
+        answers.is_yes,
+    )
 
 
 def _replace_data(
@@ -84,6 +96,7 @@ def _replace_data(
     options: list[str],
     *,
     is_own: bool,
+    was_in_use: bool,
 ) -> None:
     """Restore into new databases while Gongyue keeps running, then swap them in by renaming them in one transaction."""
     current_settings = settings.read()
@@ -103,7 +116,7 @@ def _replace_data(
 
         run("systemctl", "stop", "gongyue")  # first, so that the backup and the lists lack no entry
         try:
-            _back_up_current_data()
+            _back_up_current_data(was_in_use=was_in_use)
             repeat_output = gongyue("repeat-deletions", _copy_lists(backup))
             with nullcontext() if is_own else standby.entering():
                 databases.swap(incoming=NEW, outgoing=REPLACED)
@@ -270,9 +283,9 @@ def _read_settings_and_keys(backup: Path) -> tuple[dict[str, str], bytes]:
         ) from None
 
 
-def _back_up_current_data() -> None:
+def _back_up_current_data(*, was_in_use: bool) -> None:
     try:
-        file = backups.make()
+        file = backups.make(was_in_use=was_in_use)
     except (Stop, OSError) as error:  # the data may be too damaged to back up
         show(str(error))
         if not ask(

@@ -95,6 +95,7 @@ async def test_every_command_of_the_manual_does_what_the_manual_says(
             await assert_a_lost_server_is_restored_from_its_remote_backup(
                 office, sheet, register, app
             )
+            await assert_a_removal_that_was_tried_on_standby_is_not_repeated(office, sheet)
             await assert_the_restored_server_waits_until_it_takes_over(office, place, remote_files)
             await assert_a_move_from_containers_keeps_the_register(
                 office, await container_deployment_backup(saved, postgres), register
@@ -398,6 +399,25 @@ async def assert_a_lost_server_is_restored_from_its_remote_backup(
     await office.wait_until_ready()
     officer, _ = await office.sign_in(LI, app)
     assert [c["title"]["zh"] for c in await officer.list_all("/v1/circulars")] == ["年度会议"]
+
+
+async def assert_a_removal_that_was_tried_on_standby_is_not_repeated(
+    office: ServerOperator, sheet: str
+) -> None:
+    remove_officers = "UPDATE officers SET roles = '{}', departures = departures + 1"
+    await office.run(membership_psql_command(remove_officers))
+
+    screen = await office.run_documented(
+        "server restore",
+        [
+            ("Which one", lambda s: backup_numbers(s, "another")[-2]),
+            ("that you wrote down", sheet),
+            CONFIRM,
+            ("only a test", "no"),
+        ],
+    )
+
+    assert "Removed officers" not in screen
 
 
 async def assert_the_restored_server_waits_until_it_takes_over(

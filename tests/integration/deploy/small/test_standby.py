@@ -63,6 +63,38 @@ async def test_a_server_on_standby_can_download_a_backup(marker, offsite_storage
     assert (tmp_path / "copy").read_text() == "data"
 
 
+@pytest.fixture
+def new_lists(tmp_path, monkeypatch):
+    """A folder with the list that a backup has just written. The server has no lists yet."""
+    monkeypatch.setattr(backups, "BACKUPS", tmp_path)
+    folder = tmp_path / "unfinished"
+    folder.mkdir()
+    (folder / "removals.jsonl").write_text("{}\n")
+    return folder
+
+
+def test_a_backup_lists_the_removals(new_lists):
+    backups.extend_lists(new_lists, was_in_use=False)
+
+    assert (backups.BACKUPS / "removals.jsonl").read_text() == "{}\n"
+
+
+def test_removals_that_were_tried_on_standby_are_not_listed(marker, new_lists):
+    marker.touch()
+
+    backups.extend_lists(new_lists, was_in_use=False)
+
+    assert not (backups.BACKUPS / "removals.jsonl").exists()
+
+
+def test_removals_on_standby_are_listed_if_the_server_was_in_use(marker, new_lists):
+    marker.touch()
+
+    backups.extend_lists(new_lists, was_in_use=True)
+
+    assert (backups.BACKUPS / "removals.jsonl").read_text() == "{}\n"
+
+
 @pytest.mark.parametrize(
     ("name", "is_own"),
     [
