@@ -131,6 +131,6 @@ def encode_address(address: str, max_bytes: int = MAX_BYTES_IN_COOKIE) -> str:
 def decode_address(text: str) -> str:
     """Reverse ``encode_address``. Return an empty string if the text is damaged."""
     try:
-        return base64.urlsafe_b64decode(f"{text}==").decode()
+        return base64.b64decode(text, altchars=b"-_", padded=False, ignorechars=b"=").decode()
     except ValueError:
         return ""

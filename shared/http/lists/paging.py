@@ -103,7 +103,7 @@ class Pager:
     def _decode_cursor(self, cursor: str, revision: str) -> list[str]:
         """Return the position in a cursor. Raises CursorInvalid if the cursor is malformed or its signature is wrong."""
         try:
-            raw = base64.urlsafe_b64decode(cursor + "=" * (-len(cursor) % 4))
+            raw = base64.b64decode(cursor, altchars=b"-_", padded=False, ignorechars=b"=")
             mac = raw[:MAC_BYTES]
             payload = raw[MAC_BYTES:]
             if not hmac.compare_digest(mac, self._mac(payload, revision)):

@@ -30,6 +30,7 @@ QUERIES: Mapping[str, tuple[str, int]] = {
     "empty cursor": ("cursor=", 422),
     "cursor with 3,000 characters": ("cursor=" + "A" * 3000, 422),
     "non-ASCII cursor": ("cursor=%C3%A9%C3%A9%C3%A9%C3%A9", 400),
+    "cursor with a slash": ("cursor=%2Fdoc", 400),
     "unknown parameter": (f"unknown={CANARY}", 422),
     "unknown parameter with an invalid name": (f"{CANARY}%20%3Cb%3E=1", 422),
     "filter in the wrong case": ("Sector=venue_operator", 422),

@@ -244,3 +244,7 @@ def test_every_route_with_an_extension_counts_as_a_download():
 
     assert files
     assert [path for path in files if not is_download(path)] == []
+
+
+def test_a_state_with_a_damaged_address_has_none():
+    assert State.parse("nonce.L2Vu/2Vu").to == ""
