@@ -32,6 +32,9 @@ from tests.support.eventually import eventually
 
 pytestmark = pytest.mark.timeout(3600)
 
+LAST_WITHOUT_REMOVALS = "5e68ce92"
+"""A release that has an older schema, and does not repeat removals after a restore."""
+
 KEY_FILE = "var/lib/gongyue/keys/issuer.json"
 BACKUPS = "var/backups/gongyue"
 UPGRADE = "sudo gongyue-server upgrade"
@@ -74,9 +77,9 @@ class Register:
 
 
 @pytest.fixture
-async def newest_release(tmp_path):
-    """A server that runs the newest release, with its register."""
-    published = ReleaseRepository(tmp_path / "published", first=NEWEST)
+async def installed(tmp_path, release):
+    """A server that runs ``release``, with its register."""
+    published = ReleaseRepository(tmp_path / "published", first=release)
     with SftpServer(tmp_path / "place") as place:
         async with new_office(ENGLISH, published, "first", place) as office:
             office.server.write_file("/etc/gongyue/env", f"GONGYUE_ZONE={zone_at_noon()}\n")
@@ -205,8 +208,9 @@ async def assert_one_command_finishes_an_upgrade_that_is_killed_before_it_opens(
 
 
 @pytest.mark.deploy
-async def test_a_failed_upgrade_ends_with_a_running_server_and_no_lost_entry(newest_release):
-    office, register = newest_release
+@pytest.mark.parametrize("release", [NEWEST])
+async def test_a_failed_upgrade_ends_with_a_running_server_and_no_lost_entry(installed):
+    office, register = installed
     await office.publish("fragile")
 
     await assert_a_full_disk_stops_nothing_for_good(office, register)
@@ -295,8 +299,9 @@ async def assert_restoring_undoes_neither_a_block_nor_a_removal(office, register
 
 
 @pytest.mark.deploy
-async def test_going_back_across_a_migration_asks_and_saves_the_later_entries(newest_release):
-    office, register = newest_release
+@pytest.mark.parametrize("release", [LAST_WITHOUT_REMOVALS])
+async def test_going_back_across_a_migration_asks_and_saves_the_later_entries(installed):
+    office, register = installed
     older_backup = await back_up_two_mistakes(office, register)
     before = await assert_the_upgrade_keeps_the_data(office, register, "today")
     await register.mistakes.correct()

@@ -15,7 +15,7 @@ import asyncpg
 
 from shared.db.migration_runner import upgrade
 from shared.service.declaration import Service
-from tests.support.deployment.converted_values import CONVERSIONS, Conversion
+from tests.support.deployment.converted_values import Conversion, conversions_of
 from tests.support.postgres import TestPostgres, raw_connection
 
 _COPIED_COLUMNS = """
@@ -28,12 +28,13 @@ async def lost_data(
     file: Path,
     service: Service,
     postgres: TestPostgres,
-    conversions: Sequence[Conversion] = CONVERSIONS,
+    also_converted: Sequence[Conversion] = (),
 ) -> list[str]:
     """Describe each table of the backup ``file`` that has lost a column, row or value in the database of ``service``.
 
-    Columns are compared by name. The values that ``conversions`` name are left out.
+    Columns are compared by name. The values that the release's conversions or ``also_converted`` name are left out.
     """
+    conversions = [*conversions_of(file.stem), *also_converted]
     lost = []
     async with (
         _tables_as_saved(file, service, postgres) as (saved, tables),

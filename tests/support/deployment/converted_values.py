@@ -5,6 +5,8 @@ Each conversion has its own test, which reads the result; see ``tests/support/co
 
 from dataclasses import dataclass
 
+from tests.support.deployment.releases import RELEASED
+
 
 @dataclass(frozen=True)
 class Conversion:
@@ -23,10 +25,12 @@ DISABLED_ADDRESSES = (
     "SELECT id FROM webhook_endpoints WHERE status = 'disabled' AND url LIKE 'mailto:%'"
 )
 
-CONVERSIONS = (
-    # Every restore
+EVERY_RESTORE = (
     Conversion("outgoing_events", ("published_at",)),
     Conversion("log_state", ("series", "size", "checkpoint", "signed_at")),
+)
+
+UP_TO_0_7_0 = (
     # All services
     Conversion("incoming_events", ("is_understood",), where="is_understood IS NULL"),
     Conversion("officer_appointments", ("version",)),
@@ -84,3 +88,13 @@ CONVERSIONS = (
     ),
     Conversion("webhook_queues", ("is_slow",), where="is_mail"),
 )
+
+CONVERSIONS = {"5e68ce92": UP_TO_0_7_0}
+"""The conversions of migrations, by the last release whose data they convert. A later backup must keep these values."""
+
+
+def conversions_of(commit: str) -> list[Conversion]:
+    """Return the conversions that apply to the backup of the release ``commit``."""
+    since = RELEASED[RELEASED.index(commit) :]
+    migrated = (conversion for release in since for conversion in CONVERSIONS.get(release, ()))
+    return [*EVERY_RESTORE, *migrated]

@@ -27,7 +27,7 @@ from shared.service.declaration import Service
 from shared.settings import OWN_ISSUER
 from tests.support.checks.openapi_checks import merged_document
 from tests.support.deployment.backup_contents import BackupContents, lost_data
-from tests.support.deployment.converted_values import CONVERSIONS, Conversion
+from tests.support.deployment.converted_values import Conversion
 from tests.support.deployment.released_backups import (
     NO_WEBHOOKS,
     RELEASED_BACKUPS,
@@ -111,7 +111,7 @@ async def test_lost_data_is_detected_unless_it_is_a_listed_conversion(
     membership = await damaged_membership(postgres, statement)
 
     unlisted = await lost_data(RELEASED_BACKUPS[0], membership, postgres)
-    listed = await lost_data(RELEASED_BACKUPS[0], membership, postgres, [*CONVERSIONS, conversion])
+    listed = await lost_data(RELEASED_BACKUPS[0], membership, postgres, [conversion])
 
     assert [loss.partition(":")[0] for loss in unlisted] == [conversion.table]
     assert listed == []
@@ -131,7 +131,7 @@ async def test_a_conversion_covers_only_its_own_columns_and_rows(
 ) -> None:
     membership = await damaged_membership(postgres, statement)
 
-    lost = await lost_data(RELEASED_BACKUPS[0], membership, postgres, [*CONVERSIONS, conversion])
+    lost = await lost_data(RELEASED_BACKUPS[0], membership, postgres, [conversion])
 
     assert len(lost) == 1
 
