@@ -127,7 +127,9 @@ async def test_check_passes_and_the_first_officer_can_sign_in(
 
 
 async def assert_other_users_cannot_read_the_secrets(run: Callable[[str], Awaitable[str]]) -> None:
-    assert await run("find .env /srv/backups -type f -perm /o+r") == "", "all can read secrets"
+    readable = await run("find .env sign-in.tar /srv/backups -type f -perm /o+r")
+    assert readable == "", "all can read secrets"
+    assert "sign-in" not in await run("ls /srv/backups"), "the keys go off-site with the backups"
 
 
 async def test_the_cron_backup_is_private_and_officers_can_sign_in_after_it_is_restored(
