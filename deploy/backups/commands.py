@@ -198,9 +198,13 @@ def repeat_deletions(
         _repeat_or_exit(services, lists)
 
 
-@commands.command(hidden=True)
-def removed_since(time: datetime) -> None:
-    """Name what has been blocked or removed since a time in the association's zone, for `gongyue-server back`."""
+@commands.command()
+def removed_since(
+    time: Annotated[
+        datetime, typer.Argument(help="When the backup was made, in the association's time zone.")
+    ],
+) -> None:
+    """List what has been blocked or removed since a backup. It returns if you restore that backup without the lists."""
     from deploy.backups import removals
 
     with selected_services(None) as services:
