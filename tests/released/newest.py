@@ -13,9 +13,9 @@ FOLDER = Path(__file__).parent
 
 
 @cache
-def recorded(name: str) -> Any:
+def recorded(name: str, commit: str = NEWEST) -> Any:
     """Return the content of a file that ``tests.released.record`` wrote, such as ``interface.yaml``. Do not change it."""
-    content = (FOLDER / NEWEST / name).read_bytes()
+    content = (FOLDER / commit / name).read_bytes()
     return json.loads(content) if name.endswith(".json") else yaml.safe_load(content)
 
 

@@ -114,10 +114,14 @@ def write_yaml(file, content, *, is_compact):
     file.write_text(f"# Recorded from the release; do not edit.\n{text}", encoding="utf-8")
 
 
-def forget_interface(commit):
-    """Delete the recordings that only the newest release needs. ``test_answers.py`` reads the others."""
-    for name in ("interface.yaml", "bindings.yaml", "pages.yaml", "openapi.json"):
-        (FOLDER / commit / name).unlink()
+def forget_older_interfaces():
+    """Delete the recordings that the new release makes unnecessary.
+
+    ``test_answers.py`` reads each service's document, and ``/docs/changes`` the previous release's ``interface.yaml``.
+    """
+    for name in ("bindings.yaml", "pages.yaml", "openapi.json"):
+        (FOLDER / NEWEST / name).unlink()
+    (FOLDER / RELEASED[-2] / "interface.yaml").unlink(missing_ok=True)
 
 
 def main():
@@ -135,7 +139,7 @@ def main():
     write_yaml(folder / "bindings.yaml", bindings, is_compact=True)
     write_yaml(folder / "pages.yaml", pages(), is_compact=False)
     column_order.FILE.write_text(as_file(header_rows()), encoding="utf-8")
-    forget_interface(NEWEST)
+    forget_older_interfaces()
     sys.stdout.write(
         f"Add {commit} to tests/support/deployment/releases.py and docs/reference/releases.md, and run make docs.\n"
     )
