@@ -1,4 +1,4 @@
-"""Exports the removals (blocked content and ended access) from the databases, and repeats them after a restore."""
+"""Exports the removals (blocked content, ended or reduced access), and repeats them after a restore."""
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
@@ -75,10 +75,15 @@ async def describe_since(services: Sequence[Service], since: datetime) -> list[s
 
 
 def _returns(removal: Removal, since: datetime) -> bool:
-    prefix, _, _ = removal.id.partition("_")
-    had_existed = removal.id < min_id_at(prefix, since) and (removal.published_at or since) <= since
+    # A recusal is a new record. What returns is the access to the unit or the matters that it hides.
+    hidden_ids = [removal.member_id] if removal.member_id else removal.matter_ids
+    was_created = any(
+        record_id < min_id_at(record_id.partition("_")[0], since)
+        for record_id in hidden_ids or [removal.id]
+    )
+    had_existed = was_created and (removal.published_at or removal.granted_at or since) <= since
     is_named_in_settings = removal.entry_digest is not None  # the next start appoints that officer
-    return (had_existed or is_named_in_settings) and removal.at >= since
+    return (had_existed or is_named_in_settings) and removal.at >= since and not removal.is_lifted
 
 
 def _by_kind(
