@@ -156,6 +156,14 @@ async def repeat_departure(
     await _save_and_publish(tx, officer, after, changed_in=None)
 
 
+async def repeat_reduction(tx: Transaction, officer: Officer, reduced: Officer) -> None:
+    """Save an officer from whom a restore takes roles or a case again.
+
+    This is no departure, even if nothing is left: the officer may have received other roles that the backup lacks.
+    """
+    await _save_and_publish(tx, officer, reduced, changed_in=None, counts_departure=False)
+
+
 def _dismissed(officer: Officer) -> Officer:
     roles = None if officer.roles is None else frozenset[Role]()
     return replace(officer, roles=roles, only_case=None)
@@ -193,7 +201,12 @@ def _displayed_fields(officer: Officer) -> dict[str, Text | str | None]:
 
 
 async def _save_and_publish(
-    tx: Transaction, before: Officer, after: Officer, changed_in: str | None
+    tx: Transaction,
+    before: Officer,
+    after: Officer,
+    changed_in: str | None,
+    *,
+    counts_departure: bool = True,
 ) -> Officer:
     """Save a changed officer with a new version, publish the change to the other services, and return the officer.
 
@@ -203,7 +216,10 @@ async def _save_and_publish(
         return after
 
     after = replace(after, version=after.version + 1)
-    if (before.is_in_office and not after.is_in_office) or _has_left_only_case(before, after):
+    has_left = (before.is_in_office and not after.is_in_office) or _has_left_only_case(
+        before, after
+    )
+    if has_left and counts_departure:
         # Counting the departure invalidates the officer's authenticator app, and lets a restore repeat it.
         after = replace(after, departures=max(after.departures, before.departures + 1))
     await save_officer(tx, after)

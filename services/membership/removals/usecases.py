@@ -1,25 +1,38 @@
-"""Ends mandates, voids codes, removes officers, rejects names and deletes documents again after a restore."""
+"""Ends or reduces access, voids codes, rejects names and deletes documents again after a restore."""
 
 import hashlib
-from collections.abc import Iterable, Sequence
-from functools import partial
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
+from datetime import datetime
+from functools import partial, reduce
 
 from services.membership.mandates.domain.claim_codes import is_represented
 from services.membership.mandates.domain.revocation import is_revocable, revoked_together
-from services.membership.mandates.usecases.representatives import mandate_of, record_removal
+from services.membership.mandates.usecases.representatives import (
+    mandate_of,
+    record_removal,
+    record_replacement,
+)
 from services.membership.members.domain.declared_names import NameStatus
 from services.membership.names.usecases import decide_name
 from services.membership.officers.store import lock_officers, read_officers
-from services.membership.officers.usecases import repeat_departure
+from services.membership.officers.usecases import repeat_departure, repeat_reduction
+from services.membership.register.domain.mandate import Mandate
+from services.membership.register.domain.member import Member
 from services.membership.register.domain.particulars import particulars_row_on
 from services.membership.register.store import members
-from services.membership.register.usecases import lock_register
+from services.membership.register.usecases import LockedRegister, lock_register
 from services.membership.removals import store
+from services.membership.removals.domain import (
+    MandateReduction,
+    reduced_mandate,
+    without_permissions,
+)
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Issuer, Role
 from shared.kernel.officer import Officer, RolesByAddress
 from shared.kernel.text import Text
-from shared.stores.removals import RESTORE, Removal, RemovalKind, Repeated
+from shared.stores.removals import RESTORE, Removal, RemovalKind, Repeated, derived_id
 
 OPERATOR = Actor(RESTORE, frozenset({Role.OPERATOR}))
 
@@ -41,6 +54,12 @@ def removal_kinds(named_officers: RolesByAddress, issuer: Issuer) -> list[Remova
             repeat=end_mandates,
         ),
         RemovalKind(
+            name="reduced_mandate",
+            title=Text("已缩减权限或期限的授权", "Reduced or shortened mandates"),
+            query=store.REDUCED_MANDATES,
+            repeat=reduce_mandates,
+        ),
+        RemovalKind(
             name="code",
             title=Text("已失效的启用码和邀请", "Void access codes and invitations"),
             query=store.VOID_CODES,
@@ -51,6 +70,12 @@ def removal_kinds(named_officers: RolesByAddress, issuer: Issuer) -> list[Remova
             title=Text("已离任的工作人员", "Removed officers"),
             query=store.REMOVED_OFFICERS,
             repeat=partial(remove_officers, named=named_officers, issuer=issuer),
+        ),
+        RemovalKind(
+            name="role",
+            title=Text("已免去职务或案件的工作人员", "Officers who lost a role or a case"),
+            query=store.LOST_ROLES,
+            repeat=partial(take_roles, named=named_officers, issuer=issuer),
         ),
         RemovalKind(
             name="name",
@@ -97,6 +122,68 @@ async def end_mandates(tx: Transaction, listed: Sequence[Removal]) -> Repeated:
     return Repeated(ended, await _needed_access_codes(tx, {row.member_id for row in rows}))
 
 
+async def reduce_mandates(tx: Transaction, listed: Sequence[Removal]) -> Repeated:
+    """Limit each mandate to what its holder's listed replacements allow, by a new register change, as an edit does."""
+    first_ids = {removal.replacement_id: removal.id for removal in listed if removal.replacement_id}
+    rows = await store.reducible_mandates(tx, first_ids)
+    if not rows:
+        return Repeated([])
+
+    repeated, member_ids = [], set()
+    register = await lock_register(tx)  # the terminations that this applies are no repeats
+    with tx.repeating():
+        for row in rows:
+            member = await members.lock_member(tx, row.member_id)
+            mandate = mandate_of(member, row.id)
+            reductions = [
+                removal
+                for removal in listed
+                if removal.replacement_id in row.replacement_ids
+                and _reduced_by(mandate, removal) != mandate
+            ]
+            if reductions and is_revocable(member, mandate, tx.now):
+                reduced = reduce(_reduced_by, reductions, mandate)
+                await _replace_or_end(tx, register, member, mandate, reduced)
+                repeated += reductions
+                member_ids.add(member.id)
+
+    return Repeated(repeated, await _needed_access_codes(tx, member_ids))
+
+
+def _reduced_by(mandate: Mandate, removal: Removal) -> Mandate:
+    reduction = MandateReduction(
+        replaced_from=removal.replaced_from or removal.at,
+        replaced_until=removal.replaced_until,
+        scopes=removal.scopes,
+        reads_all=removal.reads_all,
+        valid_until=removal.valid_until,
+    )
+    return reduced_mandate(mandate, reduction)
+
+
+async def _replace_or_end(
+    tx: Transaction, register: LockedRegister, member: Member, mandate: Mandate, reduced: Mandate
+) -> None:
+    """Replace a mandate by its ``reduced`` version, or end it if that has no scopes or no time left."""
+    valid_from = max(mandate.valid_from, tx.now)
+    if not reduced.scopes or reduced.is_over_at(valid_from):
+        facts = member.end_mandates([mandate], tx.now)
+        await record_removal(tx, register, member, OPERATOR, mandate, facts=facts)
+        return
+
+    replacement = replace(
+        reduced,
+        id=derived_id(mandate.id),
+        valid_from=valid_from,
+        valid_until=reduced.ends_at,
+        removed_at=None,
+    )
+    facts = member.replace_mandates([mandate], replacement, tx.now)
+    await record_replacement(
+        tx, register, (member, facts), OPERATOR, old_id=mandate.id, new=replacement
+    )
+
+
 async def void_codes(tx: Transaction, listed: Sequence[Removal]) -> Repeated:
     member_ids = await store.void_codes(tx, {removal.id for removal in listed})
 
@@ -127,8 +214,58 @@ async def remove_officers(
                 if officer.is_in_office:
                     removed.append(removal.model_copy(update={"id": officer.id}))
 
+    return Repeated(removed, await _needed_first_officer(tx) if removed else [])
+
+
+async def take_roles(
+    tx: Transaction, listed: Sequence[Removal], named: RolesByAddress, issuer: Issuer
+) -> Repeated:
+    """Take each listed role or only case, unless the database has a change of it that is as late as the loss."""
+    repeated, advice = [], []
+    with tx.repeating():
+        for officer_id in sorted({removal.id for removal in listed}):
+            losses = [removal for removal in listed if removal.id == officer_id]
+            officers = await lock_officers(tx)
+            matches = (_find_officer(loss, officers, named, issuer) for loss in losses)
+            if (officer := next(filter(None, matches), None)) is None:
+                continue
+            if officer not in officers:  # only the settings name this person
+                officer = replace(officer, roles=frozenset(), set_as=None)
+
+            lost = _missed_losses(losses, await store.permissions_changed_at(tx, officer.id))
+            reduced = without_permissions(officer, lost, named)
+            if reduced != officer:
+                await repeat_reduction(tx, officer, reduced)
+                repeated.append(losses[0].model_copy(update={"id": officer.id}))
+                if reduced.set_as != officer.set_as or not reduced.is_in_office:
+                    advice.append(_needed_roles(officer))
+
+    return Repeated(repeated, [*advice, *await _needed_first_officer(tx)] if repeated else [])
+
+
+def _missed_losses(losses: Iterable[Removal], changed_at: Mapping[str, datetime]) -> set[str]:
+    """Return the permissions that an officer has lost since their last change in the database (``changed_at``)."""
+    # A loss that a restore has repeated is listed twice. The first time counts.
+    latest_first = sorted(losses, key=lambda loss: loss.at, reverse=True)
+    lost_at = {(loss.permission, loss.granted_at): loss.at for loss in latest_first}
+
+    return {
+        permission
+        for (permission, _), at in lost_at.items()
+        if permission and (permission not in changed_at or changed_at[permission] < at)
+    }
+
+
+def _needed_roles(officer: Officer) -> Text:
+    return Text(
+        f"需要重新授予其余职务或案件：{officer.account}",
+        f"Needs their other roles or case again: {officer.account}",
+    )
+
+
+async def _needed_first_officer(tx: Transaction) -> list[Text]:
     has_staff = any(officer.roles is None or officer.roles for officer in await read_officers(tx))
-    return Repeated(removed, [NO_OFFICER_LEFT] if removed and not has_staff else [])
+    return [] if has_staff else [NO_OFFICER_LEFT]
 
 
 def _find_officer(

@@ -92,11 +92,11 @@ async def edit_representative(
         member, mandate_id, new_id("rep"), edit, by=subject_of(by), now=tx.now, zone=tx.zone
     )
     if facts:
-        await _record_replacement(tx, register, (member, facts), by, old_id=mandate_id, new=mandate)
+        await record_replacement(tx, register, (member, facts), by, old_id=mandate_id, new=mandate)
     return member, mandate
 
 
-async def _record_replacement(
+async def record_replacement(
     tx: Transaction,
     register: LockedRegister,
     change: MemberWithFacts,
@@ -215,7 +215,7 @@ async def set_reading(
         member, mandate_id, new_id("rep"), subject_of(by), tx.now, reads_all=reads_all
     )
     if facts:
-        await _record_replacement(tx, register, (member, facts), by, old_id=mandate_id, new=mandate)
+        await record_replacement(tx, register, (member, facts), by, old_id=mandate_id, new=mandate)
     return member, mandate
 
 
