@@ -28,7 +28,8 @@ from tests.support.scenario import Scenario, association, ensure_convention, sce
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 LI, WANG, ZHAO = "li@association.cn", "wang@association.cn", "zhao@association.cn"
-OFFICERS = ", ".join(f"{address} secretary registrar" for address in (LI, WANG, ZHAO))
+SUN = "sun@association.cn"
+OFFICERS = ", ".join(f"{address} secretary registrar" for address in (LI, WANG, ZHAO, SUN))
 LEAVER, STAYER = "leaver@unit.example", "stayer@unit.example"
 SECRET, FALSE_NAME = "电话13900017735", "假冒名称有限公司"
 WHY = {"reasons": f"误发了{LEAVER}的信息。"}
@@ -136,6 +137,13 @@ class Story:
         for registrar in (LI, WANG):
             await self.officer(registrar).post(f"{path_of(last)}/revocation", {"evidence": "来函"})
         await self.with_approval(f"{path_of(await self.record_of(ZHAO))}/dismissal")
+
+        sun = path_of(await self.record_of(SUN))
+        change = {"roles": ["secretary"]}
+        pending = await self.officer().request("PATCH", sun, change, headers=ANY, expect=202)
+        await self.officer(WANG).approve(pending.json())
+        conflict = {"unit": self.scenario.units[0], "reason": f"{LEAVER}是亲属。"}
+        await self.scenario.officer(2).post("/v1/recusals", conflict, 201)
 
     async def record_of(self, address: str) -> Resource:
         officers = await self.officer().list_all("/v1/officers")
@@ -308,6 +316,20 @@ async def test_a_representative_whose_mandate_was_only_edited_keeps_access(story
     assert (await stayer.request("GET", "/v1/violation-cases")).status_code == 200
 
 
+async def test_a_representative_does_not_get_reduced_permissions_back(story: Story) -> None:
+    stayer = story.scenario.as_(STAYER, member=story.scenario.units[0])
+
+    assert (await stayer.request("GET", "/v1/webhook-endpoints")).status_code == 404
+
+
+async def test_an_officer_does_not_get_a_lost_role_back(story: Story) -> None:
+    assert (await story.record_of(SUN))["roles"] == ["secretary"]
+
+
+async def test_a_recused_officer_cannot_read_the_case(story: Story) -> None:
+    assert await story.scenario.officer(2).list_all("/v1/violation-cases") == []
+
+
 async def test_a_withdrawn_invitation_cannot_be_redeemed(story: Story) -> None:
     claim = {"code": story.invitation["code"], "name": "陈静"}
 
@@ -343,6 +365,21 @@ async def test_the_operator_is_told_what_was_repeated(restored: Restored) -> Non
     assert f"Removed officers: 1\n  {ZHAO} <{ZHAO}>\n" in restored.output
 
 
+@pytest.mark.parametrize(
+    "lines",
+    [
+        "Reduced or shortened mandates: 1\n  周雨桐 · ",
+        f"Officers who lost a role or a case: 1\n  {SUN} <{SUN}>",
+        "Recusals of officers: ",
+    ],
+)
+async def test_reduced_access_is_named_before_and_after_a_restore(
+    restored: Restored, lines: str
+) -> None:
+    assert lines in restored.returning
+    assert lines in restored.output
+
+
 async def test_the_operator_is_told_which_member_has_lost_its_last_mandate(
     restored: Restored,
 ) -> None:
@@ -358,7 +395,7 @@ async def test_going_back_names_what_would_return(restored: Restored) -> None:
     assert "Withdrawn texts of circulars: 3\n" in restored.returning
     assert "  林秋月 · " in restored.returning
     assert ZHAO in restored.returning
-    assert "周雨桐" not in restored.returning
+    assert "Ended mandates: 2\n" in restored.returning
 
 
 async def test_the_list_has_no_personal_data(restored: Restored) -> None:

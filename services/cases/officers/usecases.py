@@ -152,13 +152,17 @@ async def declare_conflict(tx: Transaction, actor: Actor, unit: str, reason: str
     """
     subject = subject_of(actor)
     recusal_id = await recuse_from_unit(tx, subject, unit, list(PROCEDURES), reason)
+    await offer_left_mediations(tx, subject)
+    return await own_recusal(tx, subject, recusal_id)
 
+
+async def offer_left_mediations(tx: Transaction, subject: Subject) -> None:
+    """Offer the mediations that a person has just left to the other mediators."""
     for matter_id in await matters_left_at(tx, subject, tx.now):
         if procedure_of(matter_id) is DISPUTE:
             matter = await lock_matter(tx, matter_id)
             if matter.status is DisputeStatus.MEDIATION:
                 await join(tx, matter, POOL, Capacity.MEDIATOR_POOL)
-    return await own_recusal(tx, subject, recusal_id)
 
 
 async def withdraw_conflict(tx: Transaction, actor: Actor, recusal_id: str, because: str) -> None:

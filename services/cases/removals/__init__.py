@@ -1,1 +1,1 @@
-"""Blocked results and erased documents, which a restore must not bring back."""
+"""Blocked results, erased documents, recusals and challenges to mediators, which a restore must not undo."""
