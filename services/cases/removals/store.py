@@ -3,6 +3,7 @@
 from collections.abc import Collection, Sequence
 from datetime import datetime
 
+from services.cases.docket.domain.procedures import PROCEDURES
 from shared.db.transaction import AnyRow, Reader
 from shared.kernel.actor import Subject
 
@@ -15,7 +16,7 @@ ERASED_DOCUMENTS = (
     "SELECT id, erased_at AS at, id AS label FROM documents WHERE erased_at IS NOT NULL"
 )
 
-RECUSALS = """
+RECUSALS = f"""
     SELECT id, since AS at, encode(sha256(convert_to(id || subject, 'UTF8')), 'hex') AS person_digest,
         unit AS member_id, ARRAY(SELECT id FROM matters WHERE file_id = recusals.file_id ORDER BY id) AS matter_ids,
         kinds AS matter_kinds, lifted_at IS NOT NULL AS is_lifted,
@@ -23,9 +24,13 @@ RECUSALS = """
             (SELECT name || ' <' || account || '>' FROM officers WHERE subject = recusals.subject),
             substr(subject, strpos(subject, ' ') + 1)
         ) AS label
-    FROM recusals
+    FROM recusals WHERE unit IS NULL OR cardinality(kinds) = {len(PROCEDURES)}
+"""  # noqa: S608 - a constant
+"""The recusals that were declared, or caused by a challenge. The label omits the unit and the case.
+
+Those caused by an assignment would show in the unencrypted list that a unit has a matter. A restore loses the
+assignment too, and the next one recuses its officer again.
 """
-"""The label omits the unit and the case, which the operator must not learn."""
 
 CHALLENGED_MEDIATORS = """
     SELECT matter_id AS id, until AS at, matter_id AS label,

@@ -191,3 +191,13 @@ async def test_a_repeated_recusal_that_is_withdrawn_stays_withdrawn(office, remo
     await removals.repeat()
 
     assert await can_read(office, INVESTIGATOR, case.path)
+
+
+async def test_the_list_does_not_show_which_members_have_a_case_or_a_dispute(office, removals):
+    """The list is stored off-site without encryption, and members' ids are public."""
+    await served_case(office)
+    await mediation(office)
+
+    await removals.back_up()
+
+    assert [line for line in removals.lines if line.member_id] == []
