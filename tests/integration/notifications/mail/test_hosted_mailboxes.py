@@ -257,8 +257,8 @@ async def assert_a_minute_has_few_connections_with_growing_pauses(mail: Sending)
     assert pauses == sorted(pauses)
 
 
-async def assert_no_email_was_tried_twice_or_used_a_retry(office: NotificationsOffice) -> None:
-    assert await office.scalar("SELECT max(attempts) FROM webhook_deliveries") == 1
+async def assert_no_email_used_a_retry(office: NotificationsOffice) -> None:
+    """A probe may repeat an e-mail, because the server may be greylisting."""
     assert await office.scalar(FAILURES) == 0
 
 
@@ -273,7 +273,7 @@ async def test_connections_are_throttled_until_the_server_unblocks_the_sender(
         await assert_an_urgent_email_waits_too(mail)
         await assert_sign_in_codes_are_unavailable(mail, tmp_path)
         await assert_a_minute_has_few_connections_with_growing_pauses(mail)
-        await assert_no_email_was_tried_twice_or_used_a_retry(office)
+        await assert_no_email_used_a_retry(office)
 
         mail.provider.greeting = None
         await mail.next_probe()
