@@ -5,8 +5,7 @@ import re
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack
 from dataclasses import dataclass
-from datetime import datetime
-from zoneinfo import ZoneInfo
+from datetime import datetime, time, timedelta
 
 import pytest
 from babel.messages.pofile import read_po
@@ -17,11 +16,12 @@ from deploy.trial.suite import SERVICES, EmbeddedSuite, prepare, serving
 from services.portal.sign_in import ACCESS_TOKEN_COOKIE
 from services.portal.web.i18n import CATALOGUE
 from shared.kernel.actor import Role
+from shared.kernel.time_limits import civil_day, next_working_day
 from tests.support.deployment.visitors import SignInCodes
 from tests.support.eventually import eventually
 from tests.support.notifications.mailbox import Mailbox, mailbox
 from tests.support.pages.browser import chromium
-from tests.support.postgres import TestPostgres
+from tests.support.postgres import ZONE, TestPostgres
 from tests.support.scenarios.tea_association import (
     CHINESE_GUIDE,
     CONVENTION_TEXT,
@@ -89,7 +89,7 @@ class Industry:
 async def industry(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> AsyncIterator[Industry]:
-    """An empty suite with e-mail sign-in, whose clock is set to 10:00."""
+    """An empty suite with e-mail sign-in, whose clock is set to the next working day, when e-mails are sent."""
     monkeypatch.setenv("GONGYUE_OFFICERS", f"{SECRETARY} secretary, {OPERATOR} operator")
     monkeypatch.setenv("NOTIFICATIONS_MAIL_FROM", "office@tea.example")
     await asyncio.to_thread(postgres.server.drop_databases, SERVICES)
@@ -102,9 +102,9 @@ async def industry(
         http = await stack.enter_async_context(suite.client())
         operator = Caller(http, suite.issuer.token(sub=OPERATOR, roles=[Role.OPERATOR]))
         now = datetime.fromisoformat((await operator.get("/v1/test-clock"))["now"])
-        hours = (10 - now.astimezone(ZoneInfo("Asia/Shanghai")).hour) % 24
-        if hours:  # the clock refuses a step of zero
-            await operator.post("/v1/test-clock", {"seconds": hours * 3600})
+        day = next_working_day(civil_day(now, ZONE) + timedelta(days=1), "CN")
+        step = datetime.combine(day, time(10), ZONE) - now
+        await operator.post("/v1/test-clock", {"days": step.days, "seconds": step.seconds})
         yield Industry(suite, browser, mails, operator, set())
 
 
@@ -205,8 +205,8 @@ async def assert_the_convention_is_published_automatically(industry: Industry, l
 
     await lin.goto("/en/founding")
     await industry.click(lin, "Publish the convention")
-    # The secretary never confirms the publication.
-    await industry.operator.post("/v1/test-clock", {"days": 31})
+    # The secretary never confirms the publication. Public holidays can extend her 30 days.
+    await industry.operator.post("/v1/test-clock", {"days": 45})
 
     assert (await industry.operator.get("/v1/convention"))["is_in_force"]
     assert (await industry.operator.get("/v1/register"))["members_count"] == 2

@@ -135,11 +135,11 @@ class People(Visitor):
         await self.do("审批通过")
 
     async def reads(self, *texts: str, never: str = "") -> None:
-        """Assert that the page shows all ``texts``, no internal ids, and not the text ``never``."""
+        """Assert that the page shows all ``texts``, no internal ids outside links, and not the text ``never``."""
         for text in texts:
             await self.sees(text)
         page = await self._text()
-        assert not re.search(r"\b[a-z]{3}_[0-9a-f]{32}\b", page), page
+        assert not re.search(r"(?<!/)\b[a-z]{3}_[0-9a-f]{32}\b", page), page
         assert not never or never not in page, page
 
     async def gets_mail(self, who: str, text: str) -> None:

@@ -110,7 +110,7 @@ async def march_the_council_replies(they: People) -> None:
     await they.reads("12家", *COUNCIL)
     await they.do("立即发出")
     await they.go(LIN, "通知", MEETING, "打印寄给无邮箱的单位")
-    await they.reads("没有联系邮箱", "云川市文华路12号", never=UNITS["chen"])
+    await they.reads("无可用邮箱", "云川市文华路12号", never=UNITS["chen"])
     assert await they.page.locator("main tbody tr").count() == 9
     await they.go(LIN, "通知", MEETING, "打印寄给无邮箱的单位", "按单位打印通知")
     await they.reads("9家收件单位", "云川市文华路12号", never=UNITS["chen"])

@@ -59,7 +59,9 @@ FIXED_REPEATS = {
     r"/ /v1/\w+-agenda": MAX_MEMBERS,
     # the home page's banner describes each of the member's open cases, up to a fixed number
     r"/ /v1/violation-cases/…/(standing|docket)": MAX_CASES,
-    # each timer reads the clock, the rulebook and the day's reminders for its own next item
+    # the check of the timers reads the clock, and so do timers that need today's date
+    r"/operations/\w+/gauges SELECT procedure_now\(\)$": 3,
+    # each timer reads the rulebook and the day's reminders for its own next item
     r"/operations/\w+/gauges SELECT": 2,
     # a circular, and the one that it corrects
     r"/circulars/… /v1/notices\?about_id": 2,

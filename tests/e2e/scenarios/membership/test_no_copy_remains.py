@@ -48,7 +48,10 @@ RETAINED_FIELDS = {
     },
     "/v1/members/{member_id}/representatives": {"subject": ACCOUNT},
     "/v1/members/{member_id}/invitations": {},
-    "/v1/reports": dict.fromkeys(("allegations", "documents", "respondent", "text"), IN_THE_DOCKET),
+    "/v1/reports": {
+        **dict.fromkeys(("allegations", "documents", "respondent", "text"), IN_THE_DOCKET),
+        "confirmed_disclosures": "It only repeats parts of the text, and is not stored.",
+    },
     "/v1/violation-cases/{id}/publication": {
         "document_number": "It says which notice was blocked."
     },
