@@ -153,15 +153,19 @@ class Docket:
 
     def answer_errors(self, report: Sequence[Any]) -> Iterator[str]:
         """Yield an error message unless the docket of ``report`` has a reply to the reporter with this case's latest
-        verdict.
+        verdict and breaches. A reply to an earlier edition is enough if it says the same.
         """
         answer, publication = _last(report, "answer"), _last(self.entries, "publication")
-        verdict = "breach" if CaseState.from_entries(self.entries).breaches else "cleared"
+        breaches = CaseState.from_entries(self.entries).breaches
+        verdict = "breach" if breaches else "cleared"
         verdict = "discontinued" if _last(self.entries, "discontinuance") else verdict
-        if not answer or answer.entered_at < publication.entered_at:
-            yield "a reporter has no answer"
-        elif answer.details["verdict"] != verdict:
-            yield "a reporter has a wrong answer"
+        outcome = (verdict, {*breaches.values()} if verdict == "breach" else set())
+        told = answer.details if answer else {}
+        if (told.get("verdict"), {*told.get("provisions", ())}) == outcome:
+            return
+
+        is_answered = answer and answer.entered_at >= publication.entered_at
+        yield "a reporter has a wrong answer" if is_answered else "a reporter has no answer"
 
 
 def _last(entries: Sequence[Any], action: str) -> Any:
