@@ -98,6 +98,8 @@ async def reconsider(
     ended_on = membership_ended_on(before, rulebook, tx.today, tx.zone)
     if ruling.cancellation and ended_on is None:
         content = replace(content, more={"lifted_before_effect": True})
+        # A register that lags behind may yet end the membership. A readmission would then cost the member its mandates.
+        ruling = replace(ruling, cancellation="never_ceased", readmitted_from=None)
 
     matter = await act(tx, before, Action.RECONSIDERATION, actor, content)
     await check_provisions(tx, matter, ruling.findings)

@@ -119,6 +119,17 @@ async def test_any_day_of_readmission_is_accepted_if_the_membership_never_ended(
 
 
 @pytest.mark.slow
+async def test_the_register_is_told_that_a_membership_never_ended_if_the_ruling_says_so(office):
+    case = await expelled(office, in_days=5)
+    await appeal(case)
+
+    await readmit(case, in_days=0)
+
+    (annulment,) = await office.published_events(MeasureAnnulled.type)
+    assert (annulment["outcome"], annulment["readmitted_from"]) == ("never_ceased", None)
+
+
+@pytest.mark.slow
 async def test_any_day_of_readmission_is_accepted_if_the_company_has_rejoined(office):
     case = await appealed_three_days_after_the_ending(office)
     office.register.accede(office.units[C])
