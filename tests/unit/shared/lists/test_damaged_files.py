@@ -1,8 +1,10 @@
 """Damaged and oversized .xls and .ods files get a clear error."""
 
 import io
+import signal
 import sys
 import zipfile
+from contextlib import contextmanager
 
 import pytest
 from hypothesis import given, settings
@@ -44,13 +46,32 @@ def assert_read_or_explained(result):
         assert not text.zh.isascii()
 
 
+@contextmanager
+def stopped_after(cpu_seconds):
+    """Stop a parser that loops, as the memory limit of its subprocess does. A subprocess per example is too slow."""
+
+    def stop(*_):
+        raise MemoryError
+
+    before = signal.signal(signal.SIGVTALRM, stop)
+    signal.setitimer(signal.ITIMER_VIRTUAL, cpu_seconds)
+    try:
+        yield
+    finally:
+        signal.setitimer(signal.ITIMER_VIRTUAL, 0)
+        signal.signal(signal.SIGVTALRM, before)
+
+
 BYTES = st.binary(min_size=1, max_size=4)
 
 
 @settings(max_examples=100)
 @given(damaged(AN_XLS, BYTES))
 def test_a_damaged_xls_file_is_read_or_explained(data):
-    assert_read_or_explained(parse_xls(data))
+    with stopped_after(cpu_seconds=2):
+        result = parse_xls(data)
+
+    assert_read_or_explained(result)
 
 
 @settings(max_examples=25)
@@ -118,6 +139,17 @@ def test_an_ods_file_that_needs_too_much_memory_is_not_called_damaged():
         open_sheets(with_parts(AN_ODS, {"content.xml": content}), ODS, megabytes=200)
     _, text = explain_problem(refused.value.reason)
     assert "Save it as .xlsx or CSV" in text.en
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(sys.platform != "linux", reason="only Linux enforces the memory limit")
+def test_an_xls_file_on_which_the_parser_loops_is_refused():
+    data = bytearray(AN_XLS)
+    data[1536 + 4 * 35] = 2  # The 35th short sector leads back to the second.
+
+    assert open_sheets(AN_XLS, XLS, megabytes=150)
+    with pytest.raises(ListUnreadable):
+        open_sheets(bytes(data), XLS, megabytes=150)
 
 
 def test_an_xls_file_from_phpspreadsheet_is_read():
