@@ -329,6 +329,21 @@ async def drain_queue(url: str, name: str, consumer: Consumer) -> None:
 
 
 async def _connect(url: str) -> AbstractConnection:
+    """Open a connection. If cancelled, let the attempt end first, and close its connection.
+
+    aiormq leaves a connection open if it is cancelled just as the handshake ends.
+    """
+    attempt = asyncio.create_task(_open_connection(url))
+    try:
+        await asyncio.wait([attempt])
+    except asyncio.CancelledError:
+        with contextlib.suppress(Exception):  # the attempt may fail
+            await _close(await attempt)
+        raise
+    return attempt.result()
+
+
+async def _open_connection(url: str) -> AbstractConnection:
     try:
         return await aio_pika.connect(
             url,

@@ -1,7 +1,8 @@
-"""RabbitMQ consumers stop when canceled, even while they are connecting."""
+"""RabbitMQ consumers stop and close their connections when canceled, even while they are connecting."""
 
 import asyncio
 from collections.abc import Coroutine, Sequence
+from itertools import count
 
 import pytest
 
@@ -33,17 +34,42 @@ async def ends_when_cancelled(work: Coroutine[None, None, None], after: float) -
     return bool(ended)
 
 
+async def tasks_that_do_not_end() -> set[asyncio.Task[None]]:
+    """Wait for all other tasks, in which aio-pika closes its channels. Those of an open connection never end."""
+    while others := asyncio.all_tasks() - {asyncio.current_task()}:
+        _, running = await asyncio.wait(others, timeout=30)
+        if running:
+            return running
+    return set()
+
+
 async def test_consumer_stops_when_cancelled_at_any_point_of_startup(rabbit: RabbitNode) -> None:
     await fresh_topology(rabbit.url, ["cases"])
-    count = AT_ONCE * ROUNDS
-    moments = [MAX_STARTUP_SECONDS * number / count for number in range(count)]
+    total = AT_ONCE * ROUNDS
+    moments = [MAX_STARTUP_SECONDS * number / total for number in range(total)]
     for first in range(ROUNDS):
         consumers = (
             RabbitBus(rabbit.url).consume("cases", ["membership.#"], Idle()) for _ in range(AT_ONCE)
         )
         ended = map(ends_when_cancelled, consumers, moments[first::ROUNDS], strict=False)
         assert all(await asyncio.gather(*ended))
-    others = asyncio.all_tasks() - {asyncio.current_task()}
-    await asyncio.gather(
-        *others, return_exceptions=True
-    )  # aio-pika closes its channels in the background
+    assert not await tasks_that_do_not_end()
+
+
+async def test_consumer_that_is_cancelled_during_startup_leaves_no_connection_open(
+    rabbit: RabbitNode,
+) -> None:
+    """Cancel as soon as one task has started, then two, and so on. A timer would rarely hit the handshake's end."""
+    await fresh_topology(rabbit.url, ["cases"])
+    for steps in count(1):
+        bus, started = RabbitBus(rabbit.url), set()
+        consumer = asyncio.create_task(bus.consume("cases", ["membership.#"], Idle()))
+        while len(started) <= steps and not bus.is_consuming("cases") and not consumer.done():
+            await asyncio.sleep(0)
+            started |= asyncio.all_tasks()
+        was_connected = bus.is_consuming("cases")
+
+        assert consumer.cancel()
+        assert not await tasks_that_do_not_end(), f"cancelled after {steps} tasks"
+        if was_connected:
+            return
