@@ -159,6 +159,8 @@ class BackgroundRunner:
 
     async def __aexit__(self, *_: object) -> None:
         await self._supervisor.close()
+        if ServicePart.RELAY in self._parts:
+            await self._bus.close()
 
     def _start_wakeups(self) -> None:
         """Start the tasks that exchange wake-ups with other processes, watch the clock and send heartbeats."""

@@ -26,8 +26,12 @@ async def running_event_pipeline(
     handler = EventDispatcher(database, handlers or {})
     ingestor = Ingestor(database, handler)
     relay = Relay(database, bus, has_consumer=lambda _type: True)
-    async with supervised(relay.run, handler.run, partial(bus.consume, name, listens, ingestor)):
-        yield ingestor
+    consume = partial(bus.consume, name, listens, ingestor)
+    try:
+        async with supervised(relay.run, handler.run, consume):
+            yield ingestor
+    finally:
+        await bus.close()
 
 
 async def consume_events(

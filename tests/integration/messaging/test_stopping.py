@@ -1,4 +1,4 @@
-"""RabbitMQ consumers stop and close their connections when canceled, even while they are connecting."""
+"""Services and consumers stop and close their connections to RabbitMQ, even while they are connecting."""
 
 import asyncio
 from collections.abc import Coroutine, Sequence
@@ -7,8 +7,12 @@ from itertools import count
 import pytest
 
 from deploy.trial.broker import RabbitNode
+from deploy.trial.suite import build_services
 from shared.messaging.rabbit import RabbitBus
+from tests.support.deployment.topologies import clone_databases
 from tests.support.messaging.broker_topology import fresh_topology
+from tests.support.postgres import TestPostgres
+from tests.support.suite import SUITE, running
 
 pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 
@@ -37,9 +41,9 @@ async def ends_when_cancelled(work: Coroutine[None, None, None], after: float) -
 async def tasks_that_do_not_end() -> set[asyncio.Task[None]]:
     """Wait for all other tasks, in which aio-pika closes its channels. Those of an open connection never end."""
     while others := asyncio.all_tasks() - {asyncio.current_task()}:
-        _, running = await asyncio.wait(others, timeout=30)
-        if running:
-            return running
+        _, pending = await asyncio.wait(others, timeout=30)
+        if pending:
+            return pending
     return set()
 
 
@@ -73,3 +77,17 @@ async def test_consumer_that_is_cancelled_during_startup_leaves_no_connection_op
         assert not await tasks_that_do_not_end(), f"cancelled after {steps} tasks"
         if was_connected:
             return
+
+
+async def test_service_that_has_stopped_leaves_no_connection_open(
+    postgres: TestPostgres, rabbit: RabbitNode
+) -> None:
+    await asyncio.to_thread(clone_databases, postgres)
+    service, *_ = build_services(postgres.server, SUITE, None)
+    await fresh_topology(rabbit.url, [service.name])
+    bus = RabbitBus(rabbit.url)
+
+    async with running(service, bus):
+        await bus.ready()
+
+    assert not await tasks_that_do_not_end()
