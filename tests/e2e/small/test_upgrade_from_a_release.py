@@ -172,7 +172,9 @@ async def assert_the_old_release_restarts_if_the_new_one_is_killed_between_migra
 
     upgrade = asyncio.create_task(office.run(UPGRADE, status=1))
     await wait_for_the_third_migration(office)
-    await office.run("sudo kill -KILL $(grep -lszx 'sta[r]t' /proc/[0-9]*/cmdline | cut -d / -f 3)")
+    starting = "$(grep -lszx 'sta[r]t' /proc/[0-9]*/cmdline | cut -d / -f 3)"
+    # A minimal Debian 12 has no program `kill`, only the shell's.
+    await office.run(f"""sudo sh -c 'kill -KILL "$@"' sh {starting}""")
     await set_faults(office)  # the orphaned migration goes on
 
     assert "is still running" in await upgrade
