@@ -170,6 +170,11 @@ async def _supervise(run: Run, tracker: FailureTracker) -> None:
         try:
             await run()
             raise RuntimeError("the background task returned unexpectedly")
+        except asyncio.CancelledError:
+            if task is None or task.cancelling():
+                raise
+            # aiormq cancels a pending call when the broker has gone silent.
+            pause = tracker.add(ConnectionError("a call was cancelled before its answer came"))
         except Exception as error:
             if task is None or task.cancelling():  # a cancelled task may end without CancelledError
                 return

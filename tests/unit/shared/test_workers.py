@@ -1,8 +1,10 @@
 """Health status and retry backoff of background workers."""
 
+import asyncio
 from collections import Counter
 
-from shared.workers import FailureTracker
+from shared.workers import FailureTracker, Supervisor
+from tests.support.eventually import eventually
 
 
 class FailingWorker:
@@ -60,3 +62,26 @@ def test_a_part_counts_as_working_soon_after_a_long_outage() -> None:
     assert failures.is_persistent
     now += 10
     assert not failures.is_persistent
+
+
+async def test_a_task_is_restarted_if_a_library_cancels_the_call_that_it_awaits() -> None:
+    """aiormq does this when the broker has gone silent."""
+    counted = Counter[str]()
+    calls: list[asyncio.Future[None]] = []
+
+    async def consume() -> None:
+        calls.append(asyncio.Future())
+        await calls[-1]
+
+    async def is_restarted() -> bool:
+        calls[0].cancel()
+        return len(calls) > 1
+
+    supervisor = Supervisor(lambda part, count: counted.update({part: count}))
+    task = supervisor.start("consumer", consume)
+    await asyncio.sleep(0)
+    await eventually(is_restarted, within=10)
+    await supervisor.close()
+
+    assert counted["consumer"] == 1
+    assert task.cancelled()
