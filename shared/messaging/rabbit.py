@@ -33,6 +33,7 @@ from aiormq.exceptions import ChannelAccessRefused, ChannelInvalidStateError, In
 from shared.contracts.catalog import bindings_of
 from shared.logs import get_logger
 from shared.messaging.bus import BusMessage, BusUnavailable, Consumer, PublishResult, direct_key
+from shared.messaging.rabbit_socket import AbortableConnection
 from shared.settings import own_ca_file
 from shared.workers import part_failed
 
@@ -97,7 +98,7 @@ class RabbitBus:
         self._url = url
         self._prefetch = prefetch
         self._subscription_seconds = subscription_seconds
-        self._connection: AbstractConnection | None = None
+        self._connection: AbortableConnection | None = None
         self._channel: AbstractChannel | None = None
         self._frames: FrameChannel | None = None
         self._connecting = asyncio.Lock()
@@ -328,29 +329,15 @@ async def drain_queue(url: str, name: str, consumer: Consumer) -> None:
         await _close(connection)
 
 
-async def _connect(url: str) -> AbstractConnection:
-    """Open a connection. If cancelled, let the attempt end first, and close its connection.
-
-    aiormq leaves a connection open if it is cancelled just as the handshake ends.
-    """
-    attempt = asyncio.create_task(_open_connection(url))
+async def _connect(url: str) -> AbortableConnection:
+    connection = AbortableConnection(
+        url, heartbeat=HEARTBEAT_SECONDS, ssl_context=_tls_with_own_ca(url)
+    )
     try:
-        await asyncio.wait([attempt])
-    except asyncio.CancelledError:
-        with contextlib.suppress(Exception):  # the attempt may fail
-            await _close(await attempt)
+        await connection.connect(timeout=CONNECT_SECONDS)
+    except asyncio.CancelledError, TimeoutError:
+        connection.abort()  # aiormq leaves it open if this happens just as the handshake ends
         raise
-    return attempt.result()
-
-
-async def _open_connection(url: str) -> AbstractConnection:
-    try:
-        return await aio_pika.connect(
-            url,
-            timeout=CONNECT_SECONDS,
-            heartbeat=HEARTBEAT_SECONDS,
-            ssl_context=_tls_with_own_ca(url),
-        )
     except AuthenticationError, ProbableAuthenticationError:
         raise UserRefused("the broker refuses the user or its password (ACCESS_REFUSED)") from None
     except InvalidFrameError as error:
@@ -359,6 +346,7 @@ async def _open_connection(url: str) -> AbstractConnection:
         raise VhostRefused(
             "the virtual host is missing, or closed to this user: run gongyue topology"
         ) from None
+    return connection
 
 
 def _tls_with_own_ca(url: str) -> ssl.SSLContext | None:
@@ -377,9 +365,14 @@ def _tls_with_own_ca(url: str) -> ssl.SSLContext | None:
     return context
 
 
-async def _close(connection: AbstractConnection) -> None:
-    with contextlib.suppress(Exception):  # the connection may be broken already
-        await asyncio.wait_for(connection.close(), CONNECT_SECONDS)
+async def _close(connection: AbortableConnection) -> None:
+    """Close the connection, and drop it if the broker does not answer in time."""
+    deadline = asyncio.get_running_loop().call_later(CONNECT_SECONDS, connection.abort)
+    try:
+        with contextlib.suppress(Exception):  # the connection may be broken already
+            await asyncio.wait_for(connection.close(), CONNECT_SECONDS)
+    finally:
+        deadline.cancel()
 
 
 async def _listening_channel(
