@@ -348,6 +348,18 @@ async def test_a_submitted_draft_is_unlisted_and_links_to_its_proposal(
     assert page_of(draft) not in await author.html("/proposals")
 
 
+async def test_a_submitted_draft_does_not_link_an_officer_to_a_proposal_that_is_closed_to_them(
+    suite: Suite, author: PortalClient
+) -> None:
+    draft = await create_draft(author, "art_8", "第二稿。")
+    proposal = await submit_draft(author, draft)
+
+    html = await PortalClient(suite, "registrar", Role.REGISTRAR).html(page_of(draft))
+
+    assert page_of(proposal) not in html
+    assert "Only members can read it" in html
+
+
 async def test_a_submitted_draft_cannot_be_deleted(author: PortalClient) -> None:
     draft = await create_draft(author, "art_8", "第二稿。")
     await submit_draft(author, draft)
