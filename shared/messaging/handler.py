@@ -84,8 +84,8 @@ class IncomingEvent:
 class EventHandler:
     """A callback that a service runs for incoming events.
 
-    With ``at_once``, ``handle`` receives all matching events of a batch in one call, before the other handlers run. Use
-    this only if the order relative to other events does not matter.
+    With ``at_once``, ``handle`` receives all matching events of a batch in one call, before the other handlers run. The
+    batch is split where an event would overtake one of its own aggregate that has no such handler.
     """
 
     handle: Callable[[Transaction, Sequence[Any]], Awaitable[object]]
@@ -169,7 +169,23 @@ class EventDispatcher:
 
         for is_repeat, group in groupby(parsed, key=lambda pair: pair[0].is_repeat):
             tx.is_repeat = is_repeat
-            await self._dispatch_parsed(tx, list(group))
+            for part in self._split_to_keep_order(group):
+                await self._dispatch_parsed(tx, part)
+
+    def _split_to_keep_order(
+        self, parsed: Iterable[tuple[IncomingEvent, Event]]
+    ) -> Iterator[list[tuple[IncomingEvent, Event]]]:
+        """Start a new part at each event that would be handled ``at_once``, before an earlier one of its aggregate."""
+        part: list[tuple[IncomingEvent, Event]] = []
+        waiting: set[Aggregate] = set()
+        for row, event in parsed:
+            if not any(handler.at_once for handler in self._handlers[type(event)]):
+                waiting.add(row.aggregate)
+            elif row.aggregate in waiting:
+                yield part
+                part, waiting = [], set()
+            part.append((row, event))
+        yield part
 
     async def _dispatch_parsed(
         self, tx: Transaction, parsed: Sequence[tuple[IncomingEvent, Event]]

@@ -2,8 +2,9 @@
 
 from shared.contracts.amendments import RollRequested
 from shared.contracts.base import envelope
+from shared.contracts.membership import MemberCancellationCounted, MemberEndingRetracted
 from shared.kernel.ids import new_id
-from shared.messaging.handler import each
+from shared.messaging.handler import EventHandler, each
 from shared.messaging.memory import MemoryBus
 from shared.messaging.relay import MAX_BATCH_AGGREGATES, Relay
 from tests.support.messaging.event_pipeline import consume_events
@@ -25,6 +26,29 @@ async def test_a_batch_is_handled_in_the_order_of_publication(new_database):
     await consume_events(await new_database(), {RollRequested: [each(handle)]}, envelopes)
 
     assert handled == events
+
+
+async def test_events_that_are_handled_at_once_do_not_overtake_one_of_their_aggregate(new_database):
+    about = {"member_id": new_id("mem"), "effective_on": SOME_DAY.date()}
+    in_batches = MemberEndingRetracted(**about)
+    alone = MemberCancellationCounted(case_id=new_id("cas"), **about)
+    events = [in_batches, alone, in_batches, in_batches]
+    envelopes = [
+        envelope(event, id=new_id("evt"), sequence=sequence, time=SOME_DAY)
+        for sequence, event in enumerate(events, 1)
+    ]
+    calls = []
+
+    async def handle(_tx, batch):
+        calls.append(list(batch))
+
+    handlers = {
+        MemberEndingRetracted: [EventHandler(handle, at_once=True)],
+        MemberCancellationCounted: [EventHandler(handle)],
+    }
+    await consume_events(await new_database(), handlers, envelopes)
+
+    assert calls == [[in_batches], [alone], [in_batches, in_batches]]
 
 
 async def test_the_relay_does_not_leave_behind_an_aggregate_that_accompanies_all_others(
