@@ -3,7 +3,10 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from services.membership.bulletins.usecases import publish_annulment_errata
+from services.membership.bulletins.usecases import (
+    publish_annulment_errata,
+    publish_readmission_errata,
+)
 from services.membership.imports import store
 from services.membership.imports.domain.annulment import (
     ImportedEntry,
@@ -69,6 +72,7 @@ async def annul_entries(
                 new_id("per"), AccessionBasis.READMITTED, register.moment, from_day=day
             )
             await register.record_changes((unit, facts))
+            await publish_readmission_errata(tx, unit)
 
     in_file_order = (units[entry.member_id] for entry in entries)
     await publish_annulment_errata(tx, [unit for unit in in_file_order if not unit.is_member])

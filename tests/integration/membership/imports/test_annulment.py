@@ -345,6 +345,26 @@ async def test_annulling_a_mistaken_import_does_not_undo_a_readmission_on_appeal
 
 
 @pytest.mark.slow
+async def test_a_readmitted_units_annulled_import_gets_an_erratum_with_the_right_day(office):
+    unit = await office.member()
+    await office.skip(DAY)
+    expulsion = await office.cancel(unit, deciders=[])
+    await office.skip(DAY)
+    mistaken_import = await reimport_by_mistake(office, unit)
+    await advance_to_next_month(office)
+    day = await office.today()
+    readmission = office.annulment_of(expulsion, "readmitted")
+    await office.deliver(office.cases, readmission.model_copy(update={"readmitted_from": day}))
+
+    await office.registrar.post(f"{mistaken_import}/annulment", REASON)
+
+    editions = await office.registrar.list_all("/v1/bulletins")
+    (number,) = (one["number"] for one in editions if one["erratum_of"])
+    erratum = await bulletin_edition(office, number)
+    assert f"joined on {day}, not on" in erratum["correction"]["en"]
+
+
+@pytest.mark.slow
 async def test_annulling_an_import_does_not_revive_a_readmission_that_an_expulsion_has_ended(
     office,
 ):
