@@ -100,3 +100,14 @@ older_releases:
   - releases: [aa3fd47]
     reason: Corrected. A unit that has left owes no acknowledgement, and the gauge counts only overdue deadlines of the association.
     where: ["/v1/notices/{notice_id}/addressees body.outstanding:*", "/operations/cases/gauges body.gauges.deadlines_missed:*"]
+  - releases: &before_0_8 [aa3fd47, 1e62f0d, 4706886b, bc3e29d6, 3056d1cc, 40727c9a, 4097a5fe, 5e68ce92]
+    reason: In the changelog of 0.8.0. The list of notices omits alerts.
+    where:
+      - "/v1/notices body.items: * (secretary)"
+      - "/v1/notices body.next_cursor: * (secretary)"
+      - "/v1/notices body: fewer items"
+  - releases: *before_0_8
+    reason: In the changelog of 0.8.0. The list of a person's data has each of his or her roles.
+    where:
+      - "/v1/cases-personal-data body.places: more items (case_officer)"
+      - "/v1/cases-personal-data body.places: more items (mediator)"

@@ -20,6 +20,7 @@ RELEASED = (
     "40727c9a",
     "4097a5fe",
     "5e68ce92",
+    "3986c985",
 )
 """The released commits, oldest first."""
 

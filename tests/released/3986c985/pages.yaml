@@ -13,6 +13,7 @@ pages:
 - /applications/{id}/approval
 - /applications/{id}/closing
 - /applications/{id}/correction
+- /applications/{id}/document-deletion
 - /applications/{id}/documents
 - /applications/{id}/instrument
 - /applications/{id}/mandate
@@ -58,8 +59,11 @@ pages:
 - /circulars/{id}/documents
 - /circulars/{id}/documents/{document_id}/blocking
 - /circulars/{id}/documents/{document_id}/removal
+- /circulars/{id}/forwarding
+- /circulars/{id}/forwardings/{number}/in-error
 - /circulars/{id}/issue
 - /circulars/{id}/reminder
+- /circulars/{id}/rewordings
 - /circulars/{id}/scheduling
 - /circulars/{id}/slip
 - /circulars/{id}/unscheduling
@@ -76,12 +80,14 @@ pages:
 - /convention/translations
 - /days-off
 - /days-off/new
+- /days-off/opt-out
 - /declared-names/{id}
 - /deletion-requests
 - /deletion-requests/new
 - /deletion-requests/{id}
 - /deletion-requests/{id}/closing
 - /deletion-requests/{id}/deletion
+- /deletion-requests/{id}/person
 - /deliveries
 - /deliveries/{id}
 - /deliveries/{id}/redelivery
@@ -113,6 +119,7 @@ pages:
 - /endings/{id}/reversal
 - /endings/{id}/reversal-retraction
 - /figures
+- /figures/members
 - /founding
 - /founding/new
 - /founding/publication
@@ -136,6 +143,7 @@ pages:
 - /imports/{id}/annulment
 - /imports/{id}/claim-codes
 - /imports/{id}/continue
+- /imports/{id}/unknown-rows
 - /inbox
 - /inbox/email
 - /inbox/email/removal
@@ -171,6 +179,7 @@ pages:
 - /members/{id}/correction
 - /members/{id}/correction-confirmation
 - /members/{id}/correction-retraction
+- /members/{id}/departure-dismissal
 - /members/{id}/dissolution
 - /members/{id}/dissolution-retraction
 - /members/{id}/extras
@@ -182,9 +191,13 @@ pages:
 - /members/{id}/record
 - /members/{id}/representatives
 - /members/{id}/representatives/{representative_id}
+- /members/{id}/representatives/{representative_id}/edit
 - /members/{id}/representatives/{representative_id}/reading
 - /members/{id}/representatives/{representative_id}/removal
 - /members/{id}/representatives/{representative_id}/revocation
+- /members/{id}/representatives/{representative_id}/revocation-retraction
+- /members/{id}/same-person
+- /members/{id}/scheduled-changes/{day}
 - /members/{id}/takeover
 - /members/{id}/withdrawal
 - /members/{id}/withdrawal-retraction
@@ -230,10 +243,12 @@ pages:
 - /oversight/follow-up
 - /pending-acts
 - /petitions
+- /petitions/entry
 - /petitions/new
 - /petitions/{id}
 - /petitions/{id}/answer
 - /petitions/{id}/correction
+- /petitions/{id}/entry-in-error
 - /petitions/{id}/forwarding
 - /proposal-drafts
 - /proposal-drafts/annex
@@ -281,6 +296,7 @@ pages:
 - /rulebook
 - /rulebook/sectors
 - /search
+- /signed-out
 - /statistics
 - /verify/{id}
 - /violation-cases
@@ -357,7 +373,6 @@ downloads:
 - /proposals/{id}/receipt.json
 - /report.xlsx
 - /violation-cases/{id}/letters/{number}.docx
-forms: []
 sheets:
   applications:
     zh: 中文名称|英文名称|统一社会信用代码|分支行业|法定代表人|联系邮箱|联系电话|种类|状态|提交时间|审核期限|决定时间|签署期限|签署时间|理由
@@ -372,8 +387,8 @@ sheets:
     zh: 编号|单位|摘要|正文|处理措施|条款|公布时间|现状
     en: Number|Unit|Summary|Text|Measure|Provisions|Published|Standing
   circulars:
-    zh: 编号|标题|类别|状态|发出时间|确认期限|收件单位数|已确认
-    en: Number|Title|Category|Status|Issued|Acknowledge by|Addressed|acknowledged
+    zh: 编号|标题|类别|状态|发出时间|确认期限|收件单位数|已确认|已交回执|已撤回|回执转交情况
+    en: Number|Title|Category|Status|Issued|Acknowledge by|Addressed|acknowledged|Replied|Withdrawn|Replies passed on
   claim-codes:
     zh: 发出时间|数量|按邮箱任命|理由|有效期至
     en: Issued|Codes|By e-mail address|Reasons|Expires
@@ -396,8 +411,8 @@ sheets:
     zh: 行|状态|理由|中文名称|单位|修改内容
     en: Line|Status|Reasons|Name in Chinese|Unit|Changes
   inbox:
-    zh: 编号|标题|类别|发出时间|阅读时间|确认期限|确认时间
-    en: Number|Title|Category|Issued|Read at|Acknowledge by|Acknowledged
+    zh: 编号|标题|类别|发出时间|阅读时间|确认期限|确认时间|已撤回
+    en: Number|Title|Category|Issued|Read at|Acknowledge by|Acknowledged|Withdrawn
   inspections:
     zh: 编号|标题|状态|期限|提交时间
     en: Id|Title|Status|Deadlines|Created
@@ -414,17 +429,17 @@ sheets:
     zh: 标题|编号|收件范围|发出时间
     en: Title|Number|Audience|Issued
   notices/*/addressees:
-    zh: 中文名称|英文名称|邮件送达|推送送达|阅读时间|确认时间|状态
-    en: Name in Chinese|Name in English|E-mail arrived|Webhook arrived|Read at|Acknowledged|Status
+    zh: 中文名称|英文名称|邮件送达|推送送达|阅读时间|确认时间|状态|邮件未送达原因|秘书处代填
+    en: Name in Chinese|Name in English|E-mail arrived|Webhook arrived|Read at|Acknowledged|Status|Why no e-mail arrived|Entered by the office
   notices/*/letters:
-    zh: 中文名称|英文名称|联系人|通讯地址
-    en: Name in Chinese|Name in English|Contact person|Postal address
+    zh: 中文名称|英文名称|联系人|通讯地址|邮件未送达原因
+    en: Name in Chinese|Name in English|Contact person|Postal address|Why no e-mail arrived
   officers:
     zh: 姓名|登录账号|职务|状态
     en: Name|Account|Roles|Status
   petitions:
-    zh: 单位|标题|正文|状态|提交时间
-    en: Unit|Title|Text|Status|Created
+    zh: 单位|标题|正文|状态|提交时间|秘书处代登记
+    en: Unit|Title|Text|Status|Created|Entered by the office
   proposals:
     zh: 标题|状态|单位|附议单位数|提交时间|投票截止|赞成|反对|弃权|需要
     en: Title|Status|Unit|Supporters|Created|Voting ends|For|Against|Abstaining|Needed
