@@ -7,7 +7,7 @@ from datetime import date
 from services.portal.client.lookups import Convention
 from services.portal.client.membership.applications import Application
 from services.portal.client.models import Text
-from services.portal.documents.model import Document, DocumentBlock, DocumentLink, Paragraph, Table
+from services.portal.documents.model import Document
 from services.portal.documents.office import (
     IssuingOffice,
     enclosures,
@@ -16,6 +16,7 @@ from services.portal.documents.office import (
     title_of,
 )
 from services.portal.web.i18n import _, localized, pgettext
+from shared.kernel.letter_text import DocumentBlock, DocumentLink, Paragraph, Table
 
 
 @dataclass(frozen=True)

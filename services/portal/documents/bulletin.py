@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 
 from services.portal.client.membership.bulletins import IssuedBulletin, Movement
 from services.portal.client.models import Text
-from services.portal.documents.model import Annotations, Document, DocumentBlock, Paragraph, Table
+from services.portal.documents.model import Annotations, Document
 from services.portal.documents.notes import Note, annotate
 from services.portal.documents.office import (
     IssuingOffice,
@@ -14,6 +14,7 @@ from services.portal.documents.office import (
 )
 from services.portal.web.formats import Formats
 from services.portal.web.i18n import _, localized, pgettext
+from shared.kernel.letter_text import DocumentBlock, Paragraph, Table
 
 
 def bulletin_document(office: IssuingOffice, bulletin: IssuedBulletin) -> Document:

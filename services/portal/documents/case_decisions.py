@@ -6,11 +6,11 @@ from datetime import datetime
 
 from services.portal.client.cases.violation_cases import CaseEntry
 from services.portal.documents.case_record import CaseAtIssue
-from services.portal.documents.model import DocumentBlock, Paragraph
 from services.portal.documents.office import sections, text_paragraphs
 from services.portal.documents.postal_service import posting_record
 from services.portal.web.i18n import _, localized, pgettext
 from shared.kernel.ids import short_id
+from shared.kernel.letter_text import DocumentBlock, Paragraph
 
 
 @dataclass(frozen=True)

@@ -4,9 +4,9 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from services.portal.documents.case_record import CaseAtIssue
-from services.portal.documents.model import DocumentBlock, Paragraph
 from services.portal.documents.office import salutation, sections, text_paragraphs
 from services.portal.web.i18n import _, localized, pgettext
+from shared.kernel.letter_text import DocumentBlock, Paragraph
 
 
 @dataclass(frozen=True)

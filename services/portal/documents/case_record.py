@@ -11,10 +11,10 @@ from services.portal.client.cases.violation_cases import (
     MergedStatement,
 )
 from services.portal.client.lookups import Party
-from services.portal.documents.model import Paragraph
 from services.portal.documents.office import IssuingOffice, sub_numbered, text_paragraphs
 from services.portal.web.citations import Quotation
 from services.portal.web.i18n import _, localized
+from shared.kernel.letter_text import Paragraph
 
 
 @dataclass(frozen=True)

@@ -4,20 +4,19 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 
-from services.portal.client.models import Text
 from services.portal.client.notifications.circulars import Document as Attachment
 from services.portal.client.notifications.circulars import IssuedCircular, ReplyFormQuestion
 from services.portal.client.notifications.notices import MemberWithoutEmail
-from services.portal.documents.model import Document, DocumentBlock, DocumentLink, Paragraph, Table
+from services.portal.documents.model import Document
 from services.portal.documents.office import (
     IssuingOffice,
     enclosures,
-    letter_text,
     quoted,
     salutation,
     text_paragraphs,
 )
 from services.portal.web.i18n import _, current_language, localized, pgettext
+from shared.kernel.letter_text import DocumentBlock, DocumentLink, Paragraph, Table, circular_text
 from shared.kernel.text import POSTCODE_COLUMNS, split_at_closing
 
 CELL_LENGTH = 18
@@ -71,7 +70,7 @@ class CircularLetter:
 
     def _body(self, member: MemberWithoutEmail | None) -> Iterator[DocumentBlock]:
         """Yield the salutation, any note of correction, and the text with its deadline or a closing line if needed."""
-        blocks = circular_text(self.circular.body)
+        blocks = circular_text(localized(self.circular.body))
         if blocks and isinstance(blocks[0], Paragraph) and blocks[0].style == "flush":
             yield blocks.pop(0)  # the text has its own salutation
         elif member:
@@ -151,14 +150,6 @@ class CircularLetter:
             if self.attachments
             else pgettext("label", "Attachment"),
         )
-
-
-def circular_text(body: Text) -> list[DocumentBlock]:
-    """Split a circular's body into blocks whose web addresses are links.
-
-    Other papers get no such links, because they quote what members wrote.
-    """
-    return [replace(block, links_addresses=True) for block in letter_text(body)]
 
 
 def _split_blocks_at_closing(

@@ -5,10 +5,11 @@ from dataclasses import dataclass
 from datetime import date, datetime
 
 from services.portal.client.cases.reports import LetterToComplainant, ReportEntry
-from services.portal.documents.model import Annotations, Document, Paragraph
+from services.portal.documents.model import Annotations, Document
 from services.portal.documents.notes import Note, annotate, erasure_notes, holiday_notes
 from services.portal.documents.office import IssuingOffice, text_paragraphs
 from services.portal.web.i18n import _, _l
+from shared.kernel.letter_text import Paragraph
 
 TITLES = {
     "tip": _l("Acknowledgement of your complaint"),

@@ -5,10 +5,11 @@ from dataclasses import replace
 from datetime import date
 
 from services.portal.documents.case_record import CaseAtIssue
-from services.portal.documents.model import Document, Paragraph
+from services.portal.documents.model import Document
 from services.portal.documents.office import quoted, salutation
 from services.portal.documents.postal_service import POSTAL_TITLES
 from services.portal.web.i18n import _
+from shared.kernel.letter_text import Paragraph
 
 
 def cover_letter(

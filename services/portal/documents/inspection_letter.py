@@ -5,12 +5,7 @@ from dataclasses import dataclass, replace
 from datetime import date
 
 from services.portal.client.cases.inspections import InspectionEntry
-from services.portal.documents.model import (
-    Annotations,
-    Document,
-    DocumentBlock,
-    Paragraph,
-)
+from services.portal.documents.model import Annotations, Document
 from services.portal.documents.notes import (
     Note,
     annotate,
@@ -27,6 +22,7 @@ from services.portal.documents.office import (
 )
 from services.portal.web.citations import Quotation
 from services.portal.web.i18n import _, pgettext
+from shared.kernel.letter_text import DocumentBlock, Paragraph
 
 
 @dataclass(frozen=True)

@@ -4,51 +4,8 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
-from typing import ClassVar, Literal
 
-
-@dataclass(frozen=True)
-class DocumentLink:
-    """The words of a paragraph that are a link on screen."""
-
-    words: str
-    href: str
-
-
-@dataclass(frozen=True)
-class Paragraph:
-    """A paragraph of plain text.
-
-    Only ``text`` and ``heading`` are indented. ``language`` is set if it may not be the document's.
-    ``links_addresses`` makes its web addresses links on screen.
-    """
-
-    kind: ClassVar = "paragraph"
-
-    text: str
-    style: Literal["text", "flush", "small", "heading", "addressee"] = "text"
-    language: str = ""
-    link: DocumentLink | None = None
-    links_addresses: bool = False
-
-
-@dataclass(frozen=True)
-class Table:
-    """A table with borders. An empty cell is filled in by hand.
-
-    Without ``headings``, each row is a label and its value. The columns of a list are as wide as their texts, and it
-    can continue on the next page. ``links_addresses`` makes its web addresses links on screen.
-    """
-
-    kind: ClassVar = "table"
-
-    rows: Sequence[Sequence[str]]
-    headings: Sequence[str] = ()
-    is_list: bool = False
-    links_addresses: bool = False
-
-
-DocumentBlock = Paragraph | Table
+from shared.kernel.letter_text import DocumentBlock, Paragraph
 
 _OTHER_TITLE = "《[^《》]{,18}》|〈[^〈〉]{,18}〉"
 """A title within a title, if it fits on one line."""

@@ -4,10 +4,10 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from services.portal.documents.case_record import CaseAtIssue
-from services.portal.documents.model import Paragraph
 from services.portal.documents.office import salutation, text_paragraphs
 from services.portal.web.i18n import _, _l, localized
 from shared.kernel.ids import short_id
+from shared.kernel.letter_text import Paragraph
 
 NOTICE_TITLES = {
     "discontinuance": _l("Notice of discontinuance"),

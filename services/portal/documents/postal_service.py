@@ -5,10 +5,10 @@ from collections.abc import Sequence
 from services.portal.client.cases.postings import Posting
 from services.portal.client.cases.violation_cases import CaseEntry
 from services.portal.documents.case_record import CaseAtIssue
-from services.portal.documents.model import Paragraph
 from services.portal.documents.office import quoted
 from services.portal.documents.postal_notices import NOTICE_TITLES
 from services.portal.web.i18n import _, _l
+from shared.kernel.letter_text import Paragraph
 
 TITLES = {
     "service": _l("Notice of investigation"),

@@ -10,7 +10,7 @@ from services.portal.client.amendments.proposals import Proposal
 from services.portal.client.amendments.redlines import ProvisionRedline
 from services.portal.client.lookups import Convention, Rulebook
 from services.portal.client.models import Text
-from services.portal.documents.model import Annotations, Document, DocumentBlock, Paragraph
+from services.portal.documents.model import Annotations, Document
 from services.portal.documents.notes import Note, annotate
 from services.portal.documents.office import (
     IssuingOffice,
@@ -25,6 +25,7 @@ from services.portal.web.citations import full_labels
 from services.portal.web.formats import Formats
 from services.portal.web.i18n import _, localized, pgettext
 from services.portal.web.rules import describe_rule, rule_name
+from shared.kernel.letter_text import DocumentBlock, Paragraph
 
 
 @dataclass(frozen=True)

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from services.portal.client.cases.results import IssuedResult, PublishedOutcome
-from services.portal.documents.model import Document, DocumentBlock, Paragraph
+from services.portal.documents.model import Document
 from services.portal.documents.office import (
     IssuingOffice,
     closing_formula,
@@ -13,6 +13,7 @@ from services.portal.documents.office import (
 )
 from services.portal.web.citations import Citation, Quotation
 from services.portal.web.i18n import _, localized, pgettext
+from shared.kernel.letter_text import DocumentBlock, Paragraph
 
 
 def notice_title(result: IssuedResult, company: str) -> str:

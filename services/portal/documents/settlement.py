@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 
 from services.portal.client.cases.disputes import DisputeEntry
 from services.portal.client.lookups import Party
-from services.portal.documents.model import Document, DocumentBlock, Paragraph, Table
+from services.portal.documents.model import Document
 from services.portal.documents.notes import Note
 from services.portal.documents.office import (
     IssuingOffice,
@@ -15,6 +15,7 @@ from services.portal.documents.office import (
 )
 from services.portal.web.i18n import _, localized, pgettext
 from shared.kernel.dated_lines import mentioned_dates, parse_dated_lines
+from shared.kernel.letter_text import DocumentBlock, Paragraph, Table
 
 
 @dataclass(frozen=True)

@@ -19,7 +19,7 @@ from docx.shared import Emu, Length, Mm, Pt
 from docx.table import Table as WordTable
 from docx.text.paragraph import Paragraph as WordParagraph
 
-from services.portal.documents.model import Annotations, Document, Paper, Paragraph, Table
+from services.portal.documents.model import Annotations, Document, Paper
 from services.portal.documents.word_styles import (
     LETTERHEAD_SIZE,
     TITLE_LENGTH,
@@ -30,6 +30,7 @@ from services.portal.documents.word_styles import (
     move_to_foot_of_page,
 )
 from services.portal.languages import LANGUAGES
+from shared.kernel.letter_text import Paragraph, Table
 from shared.kernel.text import shortened
 
 DOCX = "application/vnd.openxmlformats-officedocument.wordprocessingml.document"

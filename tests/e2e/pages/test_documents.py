@@ -13,9 +13,10 @@ import pytest
 import pytest_asyncio
 from pypdf import PdfReader
 
-from services.portal.documents.model import Document, IssuerSignature, Paper, Paragraph
+from services.portal.documents.model import Document, IssuerSignature, Paper
 from services.portal.views import documents
 from services.portal.web.templating import PORTAL, environment
+from shared.kernel.letter_text import Paragraph
 from tests.e2e.pages.coverage import covering
 from tests.e2e.pages.walker import Walker
 from tests.support.pages.documents import squeezed

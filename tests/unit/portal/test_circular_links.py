@@ -7,12 +7,11 @@ import pytest
 from lxml import html
 
 from services.portal.client.models import Text
-from services.portal.documents.circular import circular_text
 from services.portal.documents.model import Document, Paper
-from services.portal.documents.office import letter_text
 from services.portal.documents.word import word_file
 from services.portal.web.i18n import using_language
 from services.portal.web.templating import environment
+from shared.kernel.letter_text import circular_text, letter_text
 from tests.support.pages.documents import printed_papers, read_word
 
 ADDRESS = "https://a.example/1"
@@ -27,7 +26,7 @@ BODIES = {
 
 def paper_of(split, body):
     with using_language("zh"):
-        return Paper(Document("通知", date(2027, 3, 1), split(Text(zh=body))))
+        return Paper(Document("通知", date(2027, 3, 1), split(body)))
 
 
 def page_of(paper):

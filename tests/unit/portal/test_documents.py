@@ -11,21 +11,13 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from services.portal.client.models import Text
-from services.portal.documents.model import (
-    Annotations,
-    Document,
-    DocumentLink,
-    IssuerSignature,
-    Paper,
-    Paragraph,
-    Table,
-)
-from services.portal.documents.office import enclosures, letter_text, numbered, quoted
+from services.portal.documents.model import Annotations, Document, IssuerSignature, Paper
+from services.portal.documents.office import enclosures, numbered, quoted
 from services.portal.documents.word import file_name, word_file
 from services.portal.views.documents.circulars import MAX_COPIES, copies_per_job
 from services.portal.web.i18n import using_language
 from services.portal.web.templating import environment
+from shared.kernel.letter_text import DocumentLink, Paragraph, Table, letter_text
 from tests.support.pages.documents import printed_text, read_word, squeezed
 
 MARKUP = '<b>&amp; {{ 7*7 }} %(x)s </w:t> "=1+1"'
@@ -169,9 +161,7 @@ def test_characters_that_word_or_a_file_system_rejects_are_left_out():
 
 
 def test_a_letter_has_a_salutation_headings_and_paragraphs():
-    text = Text(
-        zh="各会员单位：\n\n一、时间：\n　　3月15日\n二、请各单位准时参加。\nPlease ask 王磊 for details"
-    )
+    text = "各会员单位：\n\n一、时间：\n　　3月15日\n二、请各单位准时参加。\nPlease ask 王磊 for details"
 
     with using_language("zh"):
         assert [(paragraph.style, paragraph.language) for paragraph in letter_text(text)] == [
@@ -202,7 +192,7 @@ def test_a_longer_circular_has_fewer_copies_in_a_print_job():
 
 
 def test_pasted_rows_become_a_table():
-    text = Text(zh="会议日程如下：\n时间\t内容\t地点\n9:00\t签到\n9:30\t选举\t三楼\n\t请准时参加。")
+    text = "会议日程如下：\n时间\t内容\t地点\n9:00\t签到\n9:30\t选举\t三楼\n\t请准时参加。"
     with using_language("zh"):
         before, table, after = letter_text(text)
     assert (before.style, after.text) == ("text", "请准时参加。")
@@ -215,16 +205,14 @@ def test_pasted_rows_become_a_table():
 
 def test_a_table_keeps_its_salutation_and_its_rows_with_one_cell():
     with using_language("zh"):
-        first, table = letter_text(
-            Text(zh="各会员单位：\n时间\t内容\n上午\t\n\t签到\n1.\t选举\n散会\t")
-        )
+        first, table = letter_text("各会员单位：\n时间\t内容\n上午\t\n\t签到\n1.\t选举\n散会\t")
     assert first.style == "flush"
     assert table.rows == [["上午", ""], ["", "签到"], ["1.", "选举"], ["散会", ""]]
 
 
 def test_a_list_from_word_is_not_a_table():
     with using_language("zh"):
-        blocks = letter_text(Text(zh="1.\t签到\n（二）\t选举\n•\t合影\n•\t散会"))
+        blocks = letter_text("1.\t签到\n（二）\t选举\n•\t合影\n•\t散会")
     assert [type(one) for one in blocks] == [Paragraph] * 4
 
 

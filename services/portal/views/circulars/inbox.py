@@ -10,10 +10,8 @@ from services.portal.api import Refused
 from services.portal.client.endpoints import path_of
 from services.portal.client.notifications.inbox import Message, MessageHeading
 from services.portal.client.notifications.notices import CIRCULAR_ISSUED
-from services.portal.documents.circular import circular_text
 from services.portal.documents.circular_papers import CircularPapers
 from services.portal.documents.model import Paper
-from services.portal.documents.office import letter_text
 from services.portal.views.cases.results import render_result
 from services.portal.views.circulars.headlines import what_happened
 from services.portal.views.circulars.labels import MESSAGE_CATEGORIES, category_of
@@ -28,6 +26,7 @@ from services.portal.web.menu import STAFF
 from services.portal.web.page import Back, CurrentPage, Page
 from services.portal.web.params import OptionalBool
 from services.portal.web.refusals import ActionUnavailable
+from shared.kernel.letter_text import circular_text, letter_text
 
 router = APIRouter(prefix="/inbox")
 
@@ -215,7 +214,8 @@ async def message_page(page: CurrentPage, id: str) -> Response:
     if circular_papers is None and (is_circular or message.number):
         office = await office_at(page, message.issued_at)
         title = localized(message.title)
-        text = circular_text(message.body) if is_circular else letter_text(message.body)
+        body = localized(message.body)
+        text = circular_text(body) if is_circular else letter_text(body)
         document = Paper(office.official(title, message.issued_at, text, message.number or ""))
 
     return await page.render(

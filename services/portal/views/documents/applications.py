@@ -8,11 +8,12 @@ from fastapi import APIRouter, Response
 from services.portal.client.lookups import Convention
 from services.portal.client.membership.applications import Application
 from services.portal.documents.accession import Accession
-from services.portal.documents.model import DocumentLink, Paper
+from services.portal.documents.model import Paper
 from services.portal.documents.notes import annotate
 from services.portal.views.documents.quotations import import_notes
 from services.portal.views.documents.responses import not_found, office_at, send_documents
 from services.portal.web.page import Back, Page, PublicPage
+from shared.kernel.letter_text import DocumentLink
 
 router = APIRouter(prefix="/applications/{id}/papers")
 

@@ -16,7 +16,7 @@ from services.portal.client.notifications.notices import (
 )
 from services.portal.documents.circular import CircularLetter
 from services.portal.documents.circular_papers import CircularPapers
-from services.portal.documents.model import Document, Paragraph
+from services.portal.documents.model import Document
 from services.portal.views.documents.responses import (
     is_staff,
     not_found,
@@ -27,6 +27,7 @@ from services.portal.views.documents.responses import (
 from services.portal.web.i18n import _, localized
 from services.portal.web.page import MAX_MEMBER_IDS, Back, CurrentPage, Page
 from shared.http.lists.paging import MAX_PAGE_SIZE
+from shared.kernel.letter_text import Paragraph
 
 router = APIRouter()
 
