@@ -6,8 +6,7 @@ It works without the Gongyue services and PostgreSQL, because it has to report t
 import asyncio
 import ssl
 from collections.abc import Mapping
-from email.message import EmailMessage
-from email.utils import formatdate, make_msgid, parseaddr
+from email.utils import parseaddr
 from urllib.parse import urlsplit
 
 from aiosmtplib import SMTPException
@@ -15,9 +14,12 @@ from aiosmtplib import SMTPException
 from deploy.small.officers import Rows, load_officers, roles_by_address
 from deploy.small.settings import OFFICERS, read
 from deploy.small.system import Stop, show
+from shared.emails.layout import EmailLayout
 from shared.kernel.actor import Role
 from shared.kernel.addresses import normalize_sender
-from shared.kernel.association import SEVEN_BIT_POLICY
+from shared.kernel.association import SenderIdentity
+from shared.kernel.email_content import EmailContent, EmailSection
+from shared.kernel.letter_text import paragraphs
 from shared.mail import MailConnection, greeting_name
 from shared.settings import ascii_url, parse_officers, parse_smtp_url
 
@@ -67,14 +69,9 @@ def send(settings: Mapping[str, str], to: str, subject: str, text: str) -> None:
     url = ascii_url(settings["GONGYUE_PUBLIC_URL"])
     _, sender = parseaddr(normalize_sender(settings["NOTIFICATIONS_MAIL_FROM"]))
 
-    email = EmailMessage(policy=SEVEN_BIT_POLICY)
-    email["From"] = sender
-    email["To"] = to
-    email["Subject"] = subject
-    email["Date"] = formatdate()
-    email["Auto-Submitted"] = "auto-generated"
-    email["Message-ID"] = make_msgid(domain=urlsplit(url).hostname)
-    email.set_content(f"{text}\n\n{url}\n")
+    section = EmailSection(subject, paragraphs(f"{text}\n{url}"))
+    layout = EmailLayout(EmailContent(subject=subject, sections=[section]), SenderIdentity(sender))
+    email = layout.render_for(to, urlsplit(url).hostname)
 
     async def deliver() -> None:
         tls = ssl.create_default_context()
@@ -88,7 +85,7 @@ def send(settings: Mapping[str, str], to: str, subject: str, text: str) -> None:
             **options,
         )
         async with server:
-            await server.send(sender, to, email.as_bytes())
+            await server.send(sender, to, email)
 
     try:
         asyncio.run(deliver())

@@ -3,7 +3,7 @@
 from services.notifications.association import api as association
 from services.notifications.circulars import api as circulars
 from services.notifications.delivery import api as delivery
-from services.notifications.inbox.api import messages, preferences, receipts, replies
+from services.notifications.inbox.api import emails, messages, preferences, receipts, replies
 from services.notifications.mail import api as mail
 from services.notifications.overview.store import FIGURES, agenda_items, find_personal
 from services.notifications.petitions import api as petitions
@@ -28,6 +28,7 @@ ROUTERS = (
     mail.router,
     receipts.router,
     replies.router,
+    emails.router,
     delivery.router,
     delivery.deliveries_router,
     mail.mailbox_router,

@@ -4,20 +4,17 @@ import asyncio
 import time
 from collections import deque
 from collections.abc import Mapping
-from email.message import EmailMessage
-from email.utils import formatdate, make_msgid, parseaddr
+from email.utils import parseaddr
 from typing import Any, Protocol
 from urllib.parse import urlsplit
 
-from shared.kernel.association import (
-    SEVEN_BIT_POLICY,
-    Association,
-    SenderIdentity,
-    from_header,
-    with_signature,
-)
+from shared.emails.layout import EmailLayout
+from shared.kernel.association import Association, SenderIdentity
 from shared.kernel.codes import in_groups
+from shared.kernel.email_content import EmailContent, EmailSection
+from shared.kernel.letter_text import paragraphs
 from shared.kernel.mailbox import SmtpStep
+from shared.kernel.text import Text
 from shared.mail import TextUnanswered, failed_step
 from shared.mail_pool import MailPool, PoolBusy
 from shared.settings import SuiteSettings
@@ -32,18 +29,12 @@ MAX_SEND_SECONDS = 45
 """How long a visitor waits for a code to be sent. The gateway gives up on the page after a minute."""
 
 EMAIL_SIGNATURE_FIELDS = ("name_zh", "name_en", "office_address", "telephone")
-EMAIL = """\
-登录验证码：{code}
-
-请在申请验证码的浏览器中输入。十分钟内有效。任何人都不会向您索要验证码。如非本人操作，请忽略本邮件。
-
-Your code to sign in: {code}
-
-Enter it within ten minutes, in the browser where you asked for it. Nobody will ask you for this code. If you did not ask \
-for it, ignore this e-mail.
-
-{url}
-"""
+TITLE = Text("登录验证码", "Your code to sign in")
+ADVICE = Text(
+    "请在申请验证码的浏览器中输入。十分钟内有效。任何人都不会向您索要验证码。如非本人操作，请忽略本邮件。",
+    "Enter it within ten minutes, in the browser where you asked for it. Nobody will ask you for this code. "
+    "If you did not ask for it, ignore this e-mail.",
+)
 
 
 class MailSettings(Protocol):
@@ -106,11 +97,12 @@ class CodeEmails:
 
     def _render(self, address: str, code: str, sender: SenderIdentity) -> bytes:
         grouped_code = in_groups(code)
-        message = EmailMessage(policy=SEVEN_BIT_POLICY)
-        message["To"] = address
-        message["Subject"] = f"{grouped_code} 登录验证码 · Your code to sign in"
-        message["Date"] = formatdate()
-        message["Auto-Submitted"] = "auto-generated"
-        message["Message-ID"] = make_msgid(domain=urlsplit(self._url).hostname)
-        message.set_content(with_signature(EMAIL.format(code=grouped_code, url=self._url), sender))
-        return from_header(sender) + message.as_bytes()
+        content = EmailContent(
+            subject=f"{grouped_code} {TITLE.zh} · {TITLE.en}",
+            sections=[
+                EmailSection(TITLE.zh, paragraphs(f"{ADVICE.zh}\n登录网站：{self._url}")),
+                EmailSection(TITLE.en, paragraphs(ADVICE.en)),
+            ],
+            code=grouped_code,
+        )
+        return EmailLayout(content, sender).render_for(address, urlsplit(self._url).hostname)

@@ -30,7 +30,7 @@ class Association:
     @property
     def signature(self) -> list[str]:
         """The lines of the association's e-mail signature."""
-        telephone = f"电话 Telephone: {self.telephone}" if self.telephone else None
+        telephone = f"电话：{self.telephone}" if self.telephone else None
         return list(filter(None, (self.name_zh, self.name_en, self.office_address, telephone)))
 
     def seal_url(self, public_url: str) -> str | None:
@@ -66,9 +66,3 @@ def from_header(sender: SenderIdentity) -> bytes:
     encoded_name = header.encode(linesep="\r\n")
     _, address = parseaddr(sender.mailbox)
     return f"From: {encoded_name}\r\n <{address}>\r\n".encode()
-
-
-def with_signature(text: str, sender: SenderIdentity) -> str:
-    """Append the association's signature, if it has one, to the plain-text body of an e-mail."""
-    lines = sender.association.signature
-    return "\n".join([text, "-- ", *lines, ""]) if lines else text

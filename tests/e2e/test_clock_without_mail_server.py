@@ -2,7 +2,8 @@
 
 import pytest
 
-from services.notifications.mail.usecases.emails import HOME_LINK, queue_urgent_email
+from services.notifications.mail.domain.contents import HOME_LINK
+from services.notifications.mail.usecases.emails import queue_urgent_email
 from shared.db.transaction import Transaction
 from tests.support.deployment.topologies import embedded
 from tests.support.eventually import eventually

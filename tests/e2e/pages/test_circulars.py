@@ -6,7 +6,7 @@ import pytest
 
 from deploy.demo.caller import path_of
 from deploy.demo.member_list import invented_member_list
-from services.portal.views.circulars import circulars, drafting, inbox, notices
+from services.portal.views.circulars import circulars, drafting, emails, inbox, notices
 from shared.kernel.actor import Role
 from tests.e2e.pages.coverage import covering
 from tests.support.eventually import eventually
@@ -14,7 +14,11 @@ from tests.support.postgres import raw_connection
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
-ROUTERS = [drafting.router, circulars.router, notices.router, inbox.router]
+ROUTERS = [drafting.router, emails.router, circulars.router, notices.router, inbox.router]
+NEED_A_MAIL_SERVER = dict.fromkeys(
+    ["/circulars/{id}/test-email", "/notices/{id}/email/{member_id}"],
+    "is refused without a mail server",
+)
 MEETING = {
     "title_zh": "关于召开会员大会的通知",
     "body_zh": (
@@ -34,15 +38,26 @@ async def test_circulars_from_the_draft_to_the_replies(
     browser, suite, office, postgres, screenshots
 ):
     await enter_contacts(office)
-    async with covering(browser, suite, ROUTERS, screenshots) as they:
+    async with covering(browser, suite, ROUTERS, screenshots, NEED_A_MAIL_SERVER) as they:
         meeting = await write_an_invitation(they)
         await reply(they, meeting)
         await follow_up(they, meeting)
+        await ask_for_emails_without_a_mail_server(they, meeting)
         check = await ask_the_council_to_confirm(they)
         await correct_and_withdraw(they, office, meeting, check)
         await use_the_inbox(they)
         await correct_the_slip(they, meeting)
         await send_while_the_register_is_delayed(they, office, postgres)
+
+
+async def ask_for_emails_without_a_mail_server(they, meeting):
+    await they.become("secretary")
+    await they.open(meeting)
+    await they.follow("See the delivery record")
+    await they.refused("Send the e-mail again", {}, "no mail server")
+    await they.open("/circulars/new")
+    await they.do("Save and preview", SELF_CHECK | {"title_zh": "关于试发邮件的通知"})
+    await they.refused("Send me a test", {}, "no mail server")
 
 
 async def correct_the_slip(they, meeting):

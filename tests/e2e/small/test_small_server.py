@@ -220,7 +220,9 @@ async def assert_a_new_release_is_announced_but_not_installed(office: ServerOper
     await office.run(NIGHT)
     await office.run(NIGHT)
     (email,) = (one for one in office.mails.to(LI)[before:] if "release" in one["Subject"])
-    assert re.search(r"90\.0\.1 .* is available.* gongyue-server upgrade", email.get_content())
+    assert re.search(
+        r"90\.0\.1 .* is available.* gongyue-server upgrade", email.get_body("plain").get_content()
+    )
     assert await office.running_release() == "today"
     await office.publish("between")
 
@@ -261,7 +263,9 @@ async def assert_a_missed_backup_is_reported_until_one_succeeds(
     await office.run(NIGHT)
     await office.run(MORNING, status=1)
     warning = office.mails.to(LI)[-1]
-    assert "The last backup was not created or not uploaded" in warning.get_content()
+    assert (
+        "The last backup was not created or not uploaded" in warning.get_body("plain").get_content()
+    )
     place.on = True
     before = set(place.files.glob("gongyue/*"))
     await office.run(NIGHT)
@@ -322,10 +326,13 @@ async def assert_a_broken_release_leaves_the_old_one_running(office: ServerOpera
     await office.run(NIGHT, status=1)
     email = office.mails.to(LI)[-1]
     assert re.search(
-        r"90\.1\.0 .* failed to start, so 90\.0\.0 .* is still running", email.get_content()
+        r"90\.1\.0 .* failed to start, so 90\.0\.0 .* is still running",
+        email.get_body("plain").get_content(),
     )
     await office.run(MORNING, status=1)
-    assert "The nightly upgrade has failed" in office.mails.to(LI)[-1].get_content()
+    assert (
+        "The nightly upgrade has failed" in office.mails.to(LI)[-1].get_body("plain").get_content()
+    )
     assert "no earlier release" in await office.run_documented("server back$", status=1)
 
 
@@ -426,7 +433,9 @@ async def assert_the_restored_server_waits_until_it_takes_over(
     assert "on_standby" in await office.run("sudo journalctl --unit gongyue --output cat")
     assert "on standby" in await office.run_documented("server backup", status=1)
     await office.run(MORNING, status=1)
-    assert "sudo gongyue-server take-over" in office.mails.to(LI)[-1].get_content()
+    assert (
+        "sudo gongyue-server take-over" in office.mails.to(LI)[-1].get_body("plain").get_content()
+    )
     await office.run_documented("take-over", [("Go on?", "no")], status=1)
     assert file_sizes(place) == remote_files
 

@@ -378,7 +378,7 @@ async def upgrade_only_with_a_signature(office: ServerOperator, other_key: Signi
 
     async def is_rejected(reason: str) -> None:
         await office.run(NIGHT, status=1)
-        assert reason in office.mails.to(LI)[-1].get_content()
+        assert reason in office.mails.to(LI)[-1].get_body("plain").get_content()
         assert reason in await office.run_documented("server upgrade", status=1)
         assert (await office.running_release(), built.exists()) == ("today", False)
 

@@ -91,7 +91,7 @@ class RepresentedUnit:
         kinds, found = await self.inbox("system"), dict[str, list[str]]()
         for email in self.box.received:
             text, _ = (part.get_content() for part in email.iter_parts())
-            if kind := kinds.get(text.partition("/zh/inbox/")[2].partition("\n")[0].strip()):
+            if kind := kinds.get(text.partition("/zh/inbox/")[2].partition("?")[0]):
                 found.setdefault(str(email["To"]).partition("@")[0].lower(), []).append(kind)
         return {name: sorted(some) for name, some in found.items()}
 

@@ -45,8 +45,12 @@ async def invite_contacts(_: World) -> Request:
     return post("/v1/member-access/invitations", Who.REGISTRAR, {})
 
 
-EMAIL_SIGN_IN_OPERATIONS = {("membership", "invite_contacts")}
-"""These succeed only with sign-in by e-mail, which `World` does not have."""
+EMAIL_SIGN_IN_OPERATIONS = {
+    ("membership", "invite_contacts"),
+    ("notifications", "send_test_email"),
+    ("notifications", "resend_email"),
+}
+"""These succeed only with a mail server, or with sign-in by e-mail. `World` has neither."""
 
 JOINING_REQUESTS = (
     submit_paper,

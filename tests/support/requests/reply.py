@@ -85,7 +85,18 @@ async def mark_forwarding_in_error(world: World) -> Request:
     return post(f"{forwarding.path}-in-error", Who.SECRETARY, {"number": 1, "reason": "日期有误。"})
 
 
+async def send_test_email(world: World) -> Request:
+    return post(f"/v1/circulars/{(await world.circular())['id']}/test-email", Who.SECRETARY)
+
+
+async def resend_email(world: World) -> Request:
+    notice_id = await _notice_with_reply_slip(world)
+    return post(f"/v1/notices/{notice_id}/addressees/{world.own}/email", Who.SECRETARY)
+
+
 REPLY_REQUESTS = (
+    send_test_email,
+    resend_email,
     forward_replies,
     mark_forwarding_in_error,
     reply_to_notice,

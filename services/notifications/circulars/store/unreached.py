@@ -11,7 +11,7 @@ from services.notifications.delivery.tables import (
 )
 from services.notifications.endpoints.domain.lifecycle import EndpointStatus
 from services.notifications.endpoints.tables import webhook_endpoints
-from services.notifications.mail.tables import missing_contacts
+from services.notifications.mail.tables import letters, missing_contacts
 from services.notifications.notices.domain.lifecycle import DeliveryStatus
 from services.notifications.notices.tables import notices
 
@@ -56,9 +56,17 @@ def lacks_working_address(member_id: ColumnElement[str]) -> ColumnElement[bool]:
 
 def email_failure(member_id: ColumnElement[str]) -> ColumnElement[str | None]:
     """Build a SQL expression for the ``EmailFailure`` of a ``notices`` row at the member, or null if none is known."""
+    was_resent = exists().where(
+        letters.c.member_id == _contact.c.member_id,
+        letters.c.notice_id == notices.c.id,
+        _contact.c.url == "mailto:" + letters.c.address,
+        letters.c.settled_at.is_not(None),
+        letters.c.refusal.is_(None),
+    )
     failure = case(
         (_message.c.id.is_(None), null()),  # the delivery log has been deleted
         (_delivery.c.status == DeliveryStatus.DELIVERED, null()),
+        (was_resent.correlate_except(letters), null()),
         (or_(_delivery.c.status == DeliveryStatus.FAILED, _IS_DEAD), EmailFailure.BOUNCED.value),
         (
             and_(_delivery.c.id.is_(None), _contact.c.entitled_since > _message.c.created_at),

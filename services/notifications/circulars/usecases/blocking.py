@@ -81,6 +81,7 @@ async def erase_texts(
         text=affected[0].content.body,
         placeholder=blocked_text_placeholder(reasons),
     )
+    await emails.delete_test_emails(tx, (edition.id for edition in editions))
 
     for edition in affected:
         if edition.issued_at:

@@ -40,6 +40,7 @@ from services.notifications.circulars.usecases.replies import (
     slip_changes_by_circular,
 )
 from services.notifications.delivery.usecases.issuing import issue_notice
+from services.notifications.mail.domain.contents import MailedCircular
 from services.notifications.notices.domain.notice import Notice, RosterAtIssue
 from services.notifications.notices.domain.numbering import CIRCULARS
 from services.notifications.notices.store import notices
@@ -143,6 +144,24 @@ async def preview_circular(db: Reader, circular_id: str, on: date | None = None)
         answer_again=await count_answering_again(db, reach.circular),
         rewordings=changes.changed,
         asked_again=changes.asked_again if original_id else (),
+    )
+
+
+async def mailed_draft(db: Reader, circular_id: str) -> MailedCircular:
+    """Return what the e-mail of a circular that has not been sent would show."""
+    circular = await visibility.get_any_circular(db, circular_id)
+    issue_on = civil_day(circular.issue_at, db.zone) if circular.issue_at else None
+    preview = await preview_circular(db, circular_id, issue_on)
+
+    return MailedCircular(
+        title=preview.title,
+        body=circular.content.body,
+        attachments=tuple(document.title for document in await documents_of(db, circular_id)),
+        questions=tuple(question.text for question in preview.questions or ()),
+        due_on=preview.acknowledge_by.on if preview.acknowledge_by else None,
+        number=circular.document_number,
+        mistake=circular.content.mistake,
+        is_correction=circular.corrects is not None,
     )
 
 

@@ -168,9 +168,8 @@ class ContactQueue:
             token = contact_token(self._keyring, run.member_id, address, category)
             mailing_list = self._composer.mailing_list(category.value, token)
 
-        link = self._composer.page_url(f"/v1/inbox/{shared.notice.id}")
         message_id = webhook_id(run.deliveries[0].message.id, run.member_id)
-        email = shared.render(link, unit, mailing_list)
+        email = shared.render(run.member_id, unit, mailing_list)
         return self._composer.add_headers(email, address, message_id, mailing_list)
 
     def _report(self, sent: MailAttempt[DeliveryRun], assessment: Assessment) -> RunReport:

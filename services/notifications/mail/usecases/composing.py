@@ -3,42 +3,54 @@
 from collections.abc import Iterable
 from dataclasses import dataclass
 from email.utils import parseaddr
+from functools import cached_property
 from urllib.parse import urlsplit
 from zoneinfo import ZoneInfo
 
 from services.notifications.association.store import association_at
-from services.notifications.mail.domain.email_layout import (
+from services.notifications.mail.domain.contents import MailedCircular, notice_content
+from services.notifications.mail.domain.headers import (
     MailingList,
     add_recipient_headers,
-    render_notice_email,
+    checkpoint_header,
 )
-from services.notifications.notices.domain.notice import Notice
+from services.notifications.mail.store.circulars import find_circular
+from services.notifications.notices.domain.notice import CIRCULAR_ISSUED, CIRCULAR_REMINDER, Notice
 from services.notifications.notices.store.log_entries import newest_checkpoint
 from services.notifications.notices.store.notices import read_notice
 from shared.db.transaction import Reader
+from shared.emails.layout import EmailLayout
 from shared.kernel.association import Association, SenderIdentity
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class NoticeEmail:
-    """What the e-mails about a notice have in common. It is read for each batch, so a blocked text is not sent."""
+    """What the e-mails about a notice have in common. It is read for each batch, so a blocked text is not sent.
+
+    ``circular`` is the one that the notice delivers, or reminds of. ``url`` is that of the notice's page.
+    """
 
     notice: Notice
+    circular: MailedCircular | None
+    url: str
     sender: SenderIdentity
     zone: ZoneInfo
     checkpoint: str | None
 
-    def render(self, link: str, unit: str | None, mailing_list: MailingList | None) -> bytes:
-        """Render the e-mail without the recipient-specific headers."""
-        return render_notice_email(
-            self.notice,
-            link=link,
-            sender=self.sender,
-            zone=self.zone,
-            unit=unit,
-            checkpoint=self.checkpoint,
-            mailing_list=mailing_list,
-        )
+    @cached_property
+    def _layout(self) -> EmailLayout:
+        return EmailLayout(notice_content(self.notice, self.circular, self.zone), self.sender)
+
+    def render(
+        self, member_id: str, member_name: str | None, mailing_list: MailingList | None
+    ) -> bytes:
+        """Render the e-mail without the recipient-specific headers. Its link names the member, and opens any form."""
+        link = f"{self.url}?for={member_id}"
+        if self.circular and self.circular.questions:
+            link += "#reply"
+
+        email = self._layout.render(link, member_name, mailing_list.leave if mailing_list else "")
+        return checkpoint_header(self.checkpoint) + email if self.checkpoint else email
 
 
 class Composer:
@@ -56,8 +68,15 @@ class Composer:
         emails = {}
         for notice_id in set(notice_ids):
             notice = await read_notice(db, notice_id)
-            association = await association_at(db, notice.issued_at)
-            emails[notice_id] = NoticeEmail(notice, self.identity(association), db.zone, checkpoint)
+            has_circular = notice.kind in (CIRCULAR_ISSUED, CIRCULAR_REMINDER)
+            emails[notice_id] = NoticeEmail(
+                notice,
+                circular=await find_circular(db, notice) if has_circular else None,
+                url=self.page_url(f"/v1/inbox/{notice_id}"),
+                sender=self.identity(await association_at(db, notice.issued_at)),
+                zone=db.zone,
+                checkpoint=checkpoint,
+            )
         return emails
 
     def identity(self, association: Association) -> SenderIdentity:

@@ -11,8 +11,6 @@ from services.notifications.notices.wording import CONTACT_REPLACED, email_parts
 from shared.db.transaction import Transaction
 from shared.stores.rulebook.rulebooks import rulebook_in_force
 
-HOME_LINK = "/v1/"
-
 
 async def queue_email(
     tx: Transaction,

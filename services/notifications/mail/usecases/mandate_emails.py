@@ -10,13 +10,14 @@ from email.utils import parseaddr
 from typing import Any
 from zoneinfo import ZoneInfo
 
+from services.notifications.mail.domain.contents import HOME_LINK
 from services.notifications.mail.store import emails
 from services.notifications.mail.store.mandates import (
     MandateCopy,
     find_mandate,
     holds_another_mandate,
 )
-from services.notifications.mail.usecases.emails import HOME_LINK, queue_email, queue_urgent_email
+from services.notifications.mail.usecases.emails import queue_email, queue_urgent_email
 from services.notifications.notices.wording import MANDATE_EMAIL, MANDATE_ENDED, email_parts
 from shared.contracts.base import RegisterChange
 from shared.contracts.membership import MandateKind, RepresentativeAppointed, RepresentativeRemoved

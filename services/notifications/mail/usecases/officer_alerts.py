@@ -3,8 +3,9 @@
 These are sent as e-mail because the authority and operators have no inbox for notices.
 """
 
+from services.notifications.mail.domain.contents import HOME_LINK
 from services.notifications.mail.store.officer_emails import read_officer_copies
-from services.notifications.mail.usecases.emails import HOME_LINK, queue_email, queue_urgent_email
+from services.notifications.mail.usecases.emails import queue_email, queue_urgent_email
 from services.notifications.mail.usecases.officer_emails import ROLES_WITH_INBOX
 from services.notifications.notices.domain.announcement import Announcement
 from services.notifications.notices.wording import OFFICER_CHANGED, email_parts

@@ -2,8 +2,9 @@
 
 from datetime import datetime, timedelta
 
+from services.notifications.mail.domain.contents import HOME_LINK
 from services.notifications.mail.store import emails, officer_emails
-from services.notifications.mail.usecases.emails import HOME_LINK, queue_urgent_email
+from services.notifications.mail.usecases.emails import queue_urgent_email
 from services.notifications.notices.wording import OFFICER_EMAIL, email_parts
 from shared.contracts.membership_officers import OfficerChanged
 from shared.db.transaction import Transaction

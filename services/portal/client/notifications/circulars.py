@@ -240,6 +240,9 @@ class CircularsApi(Endpoints):
     async def act(self, id: str, action: Literal["unscheduling", "discarding", "reminder"]) -> None:
         await self._request("POST", "circulars", id, action)
 
+    async def send_test(self, id: str) -> None:
+        await self._request("POST", "circulars", id, "test-email")
+
     async def next_number(self, year: int | None = None) -> NextNumber:
         return await self._get(NextNumber, "circulars", "next-document-number", year=year)
 

@@ -21,6 +21,8 @@ from shared.http.lists.paging import MAX_PAGE_SIZE
 CIRCULAR_ISSUED = "notifications.circular.issued.v1"
 """The kind of the notice that delivers a circular."""
 
+CIRCULAR_REMINDER = "notifications.circular.acknowledgement_due.v1"
+
 Answers = Sequence[Mapping[str, str | int | list[str]]]
 """Rows of answers by question. Only the first row has those that are not repeated."""
 
@@ -233,6 +235,7 @@ class NoticesApi(Endpoints):
         *,
         status: str = "",
         q: str = "",
+        unit: str = "",
         by_post: bool | None = None,
         limit: int = MAX_PAGE_SIZE,
     ) -> Receipts:
@@ -244,6 +247,7 @@ class NoticesApi(Endpoints):
             "receipts",
             status=status,
             q=q,
+            unit=unit,
             by_post=by_post,
             cursor=cursor,
             limit=limit,
@@ -300,6 +304,9 @@ class NoticesApi(Endpoints):
         return await self._send(
             "POST", Upload, "notices", id, "replies", member_id, "files", body=content, title=title
         )
+
+    async def resend(self, id: str, member_id: str) -> None:
+        await self._request("POST", "notices", id, "addressees", member_id, "email")
 
     async def phone_contacts(self, ids: Sequence[str]) -> Items[PhoneContact]:
         return await self._get(Items[PhoneContact], "register", "phone-contacts", id=ids)

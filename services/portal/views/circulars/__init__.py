@@ -2,10 +2,11 @@
 
 from fastapi import APIRouter
 
-from services.portal.views.circulars import circulars, drafting, forwarding, inbox, notices
+from services.portal.views.circulars import circulars, drafting, emails, forwarding, inbox, notices
 
 ROUTERS: list[APIRouter] = [
     drafting.router,
+    emails.router,
     forwarding.router,
     circulars.router,
     notices.router,

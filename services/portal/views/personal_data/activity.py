@@ -115,6 +115,7 @@ _LABELS = {
     "schedule_circular unschedule_circular": _lp("activity", "Changed when a circular is sent"),
     "issue_circular": _lp("activity", "Sent a circular"),
     "remind_of_circular": _lp("activity", "Sent a reminder"),
+    "send_test_email resend_email": _lp("activity", "Had an e-mail sent"),
     "block_circular block_circular_document": _lp(
         "activity", "Withdrew the text or a file of a circular"
     ),

@@ -217,4 +217,4 @@ async def test_sign_in_page_and_email_show_the_associations_name(
     assert SEAL.search(page.text)
     (email,) = mails.to(LI)
     assert email["From"] == "云川协会 <office@association.cn>"
-    assert email.get_content().splitlines()[-2:] == ["云川协会", "Yunchuan"]
+    assert email.get_body("plain").get_content().splitlines()[-2:] == ["云川协会", "Yunchuan"]

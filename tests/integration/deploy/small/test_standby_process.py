@@ -63,7 +63,7 @@ async def assert_another_server_is_found_and_reported(server, mails, folder):
         (warning,) = await eventually(warnings)
 
     assert warning["To"] == OFFICER
-    assert "sudo gongyue-server take-over" in warning.get_content()
+    assert "sudo gongyue-server take-over" in warning.get_body("plain").get_content()
     assert "officers_not_read" not in server.log.read_text()
 
 

@@ -84,7 +84,7 @@ async def test_an_email_has_the_name_and_signature_of_the_association(
     await office.run_timer("send_letters")
     (email,) = mail_server.to(ADDRESS)
     assert email["From"] == "云川协会 <office@association.example>"
-    assert all("Telephone: 123" in part.get_content() for part in email.iter_parts())
+    assert all("电话：123" in part.get_content() for part in email.iter_parts())
 
 
 @pytest.mark.slow

@@ -14,8 +14,9 @@ from aiosmtpd.smtp import AuthResult
 from pydantic import SecretStr
 
 from services.notifications.mail.domain.bounces import parse_bounces
+from services.notifications.mail.domain.contents import HOME_LINK
 from services.notifications.mail.outbound import Mailer
-from services.notifications.mail.usecases.emails import HOME_LINK, queue_urgent_email
+from services.notifications.mail.usecases.emails import queue_urgent_email
 from services.notifications.mail.usecases.mailbox_alarm import watch_mailbox
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings

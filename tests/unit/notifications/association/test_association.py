@@ -8,7 +8,8 @@ import pytest
 
 from services.notifications.association.domain import check_seal, media_type_of
 from services.notifications.association.errors import SealRefused
-from services.notifications.mail.domain.email_layout import render_email
+from services.notifications.mail.domain.contents import text_content
+from shared.emails.layout import EmailLayout
 from shared.kernel.association import Association, SenderIdentity, from_header
 
 MAILBOX = "Office <office@x.example>"
@@ -18,7 +19,9 @@ JPEG = b"\xff\xd8\xff\xe0...\xff\xd9"
 
 def email_from(association: Association) -> EmailMessage:
     sender = SenderIdentity(MAILBOX, association, "https://x.example")
-    sent = render_email([("通知", "正文")], "https://x.example/zh/", sender)
+    sent = EmailLayout(text_content([("通知", "正文")], "/v1/"), sender).render(
+        "https://x.example/zh/"
+    )
     read = message_from_bytes(sent, policy=policy.default)
     assert isinstance(read, EmailMessage)
     return read
@@ -67,7 +70,7 @@ def test_association_name_is_safely_encoded_in_the_from_header(name: str) -> Non
 def test_email_signature_has_names_contact_details_and_emblem() -> None:
     association = Association("协会", "A & <B>", "示例路1号", "123", seal_sha256="ab")
     text, html = (part.get_content() for part in email_from(association).iter_parts())
-    assert text.splitlines()[-5:] == ["-- ", "协会", "A & <B>", "示例路1号", "电话 Telephone: 123"]
+    assert text.splitlines()[-5:] == ["-- ", "协会", "A & <B>", "示例路1号", "电话：123"]
     assert '<img src="https://x.example/v1/association/seals/ab"' in html
     assert "协会<br>A &amp; &lt;B&gt;<br>" in html
 
@@ -76,5 +79,5 @@ def test_unnamed_association_uses_the_configured_sender_and_no_signature() -> No
     email = email_from(Association())
     text, html = (part.get_content() for part in email.iter_parts())
     assert email["From"] == MAILBOX
-    assert text.splitlines()[-1] == "https://x.example/zh/"
-    assert "<hr>" not in html
+    assert "-- " not in text
+    assert "<img" not in html
