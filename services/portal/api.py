@@ -9,7 +9,7 @@ import httpx
 import jwt
 
 from shared.http.lists.paging import MAX_PAGE_SIZE
-from shared.http.tokens.verifier import roles_in
+from shared.http.tokens.verifier import REMEMBERED_SUFFIX, roles_in
 from shared.http.writes.idempotency import HEADER, REPEATED, REPLAYED
 from shared.kernel.headers import allows_shared_cache, media_type_in
 
@@ -78,6 +78,11 @@ class Visitor:
     def roles(self) -> frozenset[str]:
         """The visitor's staff roles."""
         return frozenset(role.value for role in roles_in(self._claims, self.roles_claim))
+
+    @property
+    def is_remembered(self) -> bool:
+        """Whether the token is that of a remembered device, which may only read and answer circulars."""
+        return str(self._claims.get("aud")).endswith(REMEMBERED_SUFFIX)
 
     def is_half_over(self, now: float) -> bool:
         """Check whether half of the token's lifetime has passed at the Unix time ``now``."""

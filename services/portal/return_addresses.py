@@ -2,7 +2,7 @@
 
 import re
 from pathlib import PurePosixPath
-from urllib.parse import urlencode, urlsplit
+from urllib.parse import parse_qsl, urlencode, urlsplit
 
 from starlette.requests import Request
 
@@ -11,6 +11,9 @@ from shared.http.errors.problems import language_of
 
 MEMBER_CHOICE_PAGE = "mandates"
 """The page on which a person chooses a member to act for."""
+
+LINKED_MEMBER = "for"
+"""The query parameter with which the link in an e-mail names the member that it was sent to."""
 
 DOWNLOAD_PAGE = "download"
 """The page that offers a file after signing in."""
@@ -51,6 +54,12 @@ def is_download(address: str) -> bool:
 def download_offer_address(download: str, language: str) -> str:
     """Return the address of a page that offers a file. A browser would save the file, and go on showing the last page."""
     return f"/{language}/{DOWNLOAD_PAGE}?{urlencode({'to': download})}"
+
+
+def linked_member(address: str) -> str:
+    """Return the id of the member that an address names, or an empty string. Anybody can make up such a link."""
+    query = address.partition("#")[0].partition("?")[2]
+    return dict(parse_qsl(query)).get(LINKED_MEMBER, "")
 
 
 def member_choice_address(destination: str) -> str:

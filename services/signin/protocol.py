@@ -19,7 +19,13 @@ from starlette.requests import Request
 from starlette.responses import JSONResponse, PlainTextResponse, RedirectResponse, Response
 from starlette.routing import Route
 
-from services.portal.sign_in.cookies import CALLBACK_PATH, SESSION_COOKIE, TOKEN_COOKIES
+from services.portal.sign_in.cookies import (
+    CALLBACK_PATH,
+    DEVICE_COOKIE,
+    REMEMBERED,
+    SESSION_COOKIE,
+    TOKEN_COOKIES,
+)
 from services.portal.web.form_data import SIGN_IN_FORM, read_form
 from services.portal.web.i18n import using_language
 from services.signin.layout import sign_in_language
@@ -76,12 +82,16 @@ class TokenIdentity(NamedTuple):
 
 
 class _Grant(NamedTuple):
-    """The state behind an authorization code. ``asked`` holds the parameters of the authorization request."""
+    """The state behind an authorization code. ``asked`` holds the parameters of the authorization request.
+
+    If ``is_remembered``, ``session`` is the cookie of a remembered device.
+    """
 
     account: TokenIdentity
     session: str
     asked: QueryParams
     ends_at: float
+    is_remembered: bool = False
 
 
 class Provider(ABC):
@@ -177,21 +187,21 @@ class Provider(ABC):
         session_person = await self.person_in(session)
         if session_person and _requires_reauth(params, session):
             session_person = ""
+        if not session_person and (response := await self._authorize_device(request)):
+            return response
+
         is_silent = params.get("prompt") == "none"
         with using_language(sign_in_language(request)):
             person = session_person if is_silent else await self.recognise(request, session_person)
         # Until the user is authenticated, ``recognise`` returns the next page of the sign-in form.
         if isinstance(person, Response):
             return person
-        if not person:
-            return _redirect_to_client(redirect_uri, params, error="login_required")
 
         # Read the roles now: a person who becomes an officer before the code is redeemed has not passed 2FA.
-        account = await self.account_of(person)
-        if is_silent and not self._matches_hint(params, account):
+        account = await self.account_of(person) if person else None
+        if account is None or (is_silent and not self._matches_hint(params, account)):
             return _redirect_to_client(redirect_uri, params, error="login_required")
 
-        now = time.time()
         code = secrets.token_urlsafe(24)
         response = _redirect_to_client(redirect_uri, params, code=code)
         if person != session_person:
@@ -199,11 +209,32 @@ class Provider(ABC):
         # Set it each time, because the person may have become an officer.
         self.set_provider_cookie(response, SESSION_COOKIE, session, account.session_cookie_seconds)
 
-        self._grants = {
-            issued_code: grant for issued_code, grant in self._grants.items() if grant.ends_at > now
-        }
-        self._grants[code] = _Grant(account, session, params, now + CODE_SECONDS)
+        self._add_grant(code, _Grant(account, session, params, time.time() + CODE_SECONDS))
         return response
+
+    async def _authorize_device(self, request: Request) -> Response | None:
+        """Give a remembered device an authorization code, if our own pages ask for one. It starts no session."""
+        params = request.query_params
+        is_portal = params["redirect_uri"] == self._url + CALLBACK_PATH
+        if not is_portal or REMEMBERED not in params or "login" in params.get("prompt", ""):
+            return None
+
+        device = request.cookies.get(DEVICE_COOKIE, "")
+        person = await self.remembered_person(device)
+        if not person:
+            return None
+
+        code = secrets.token_urlsafe(24)
+        ends_at = time.time() + CODE_SECONDS
+        self._add_grant(
+            code, _Grant(TokenIdentity(person), device, params, ends_at, is_remembered=True)
+        )
+        return _redirect_to_client(params["redirect_uri"], params, code=code)
+
+    def _add_grant(self, code: str, grant: _Grant) -> None:
+        now = time.time()
+        live = {issued: other for issued, other in self._grants.items() if other.ends_at > now}
+        self._grants = live | {code: grant}
 
     def _matches_hint(self, params: QueryParams, account: TokenIdentity) -> bool:
         """Check that ``id_token_hint``, if given, names this account (OpenID Connect Core 1.0, section 3.1.2.1)."""
@@ -269,6 +300,7 @@ class Provider(ABC):
         self._sessions.revoke(request.cookies.get(SESSION_COOKIE, ""))
         response = _redirect_to_client(redirect_uri, params)
         response.delete_cookie(SESSION_COOKIE, path=PREFIX)
+        self.forget_device(request, response)
         for name in request.cookies.keys() & TOKEN_COOKIES:
             response.delete_cookie(name)
         return response
@@ -281,6 +313,16 @@ class Provider(ABC):
         """Return the name of the person signed in with the ``session`` token, or an empty string."""
         name = self._sessions.name_in(session)
         return "" if _is_system(name) else name  # a client secret is not a session
+
+    async def remembered_person(self, device: str) -> str:
+        """Return the name of the person for whom the cookie ``device`` remembers a device, or an empty string."""
+        return self._sessions.owner_of(device)
+
+    def forget_device(self, request: Request, response: Response) -> None:
+        """Revoke and delete the cookie of a remembered device, if the browser has one."""
+        if DEVICE_COOKIE in request.cookies:
+            self._sessions.forget(request.cookies[DEVICE_COOKIE])
+            response.delete_cookie(DEVICE_COOKIE, path=PREFIX)
 
     def begin_session(self, request: Request, response: Response, name: str) -> str:  # noqa: ARG002 - for subclasses
         """Start a session for ``name``, and return its token. The caller puts it into the cookie.
@@ -305,7 +347,10 @@ class Provider(ABC):
         Return None if the code or its session is no longer valid, or the PKCE verifier or redirect URI does not match.
         """
         grant = self._grants.pop(str(form.get("code")), None)
-        if grant is None or grant.ends_at <= time.time() or not await self.person_in(grant.session):
+        if grant is None or grant.ends_at <= time.time():
+            return None
+        person_in = self.remembered_person if grant.is_remembered else self.person_in
+        if not await person_in(grant.session):
             return None
 
         params = grant.asked
@@ -320,7 +365,9 @@ class Provider(ABC):
 
         is_portal = redirect_uri == self._url + CALLBACK_PATH
         if is_portal:  # the portal renews its tokens with the cookie
-            token = self._signer.token(sub=grant.account.sub, roles=grant.account.roles)
+            token = self._signer.token(
+                sub=grant.account.sub, roles=grant.account.roles, is_remembered=grant.is_remembered
+            )
             return {"access_token": token, "scope": "openid"}
 
         renewal = RefreshGrant(grant.session, params.get("client_id", DEFAULT_CLIENT_ID))

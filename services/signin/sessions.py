@@ -1,7 +1,7 @@
-"""Sign-in sessions, and the refresh tokens that clients on other origins use to renew access tokens.
+"""Sign-in sessions, remembered devices, and the refresh tokens with which clients on other origins renew access tokens.
 
-A session is a signed cookie, so those that have been ended are listed in a file. Refresh tokens are in memory: after a
-restart, a client redirects the user to the provider, where the user is still signed in.
+Sessions and devices are signed cookies, so those that have been ended are listed in a file. Refresh tokens are in
+memory: after a restart, a client redirects the user to the provider, where the user is still signed in.
 """
 
 import secrets
@@ -11,11 +11,12 @@ from typing import NamedTuple
 
 import jwt
 
-from services.signin.signer import Signer
+from services.signin.signer import DEVICE_PROOF, PROOF, Signer
 from services.signin.state_files import StateFile
 
 REVOKED_FILE = "ended-sessions.json"
 SESSION_SECONDS = 12 * 3600
+DEVICE_SECONDS = 30 * 24 * 3600
 MAX_REFRESH_TOKENS = 20
 """Maximum number of refresh tokens per session, one for each browser window.
 
@@ -41,19 +42,30 @@ class Sessions:
         self._renewals: dict[str, dict[str, tuple[str, RefreshGrant]]] = {}
         self._renewable_until: dict[str, int] = {}
 
-    def name_in(self, session: str) -> str:
+    def name_in(self, session: str, type: str = PROOF) -> str:
         """Return the user name in a session token, or an empty string if the session is invalid, expired or revoked."""
-        name = self._signer.verify_proof(session)
+        name = self._signer.verify_proof(session, type)
         return name if name and _id_of(session) not in self._revoked_until else ""
 
     def revoke(self, session: str) -> None:
         """Revoke a session and its refresh tokens, including any copies of the cookie."""
         # Ignore client secrets, which are signed the same way and would stay in memory forever.
         if self.name_in(session) and session_expiry(session) <= time.time() + SESSION_SECONDS:
-            self._revoked_until = _unexpired(self._revoked_until) | {
-                _id_of(session): session_expiry(session)
-            }
-            self._revoked_file.save(self._revoked_until)
+            self._add_revoked(session)
+
+    def owner_of(self, device: str) -> str:
+        """Return the user name in a remembered device's cookie, or an empty string if it is not valid any more."""
+        return self.name_in(device, DEVICE_PROOF)
+
+    def forget(self, device: str) -> None:
+        """Revoke a remembered device's cookie, including any copies."""
+        if self.owner_of(device):
+            self._add_revoked(device)
+
+    def _add_revoked(self, proof: str) -> None:
+        revoked = {_id_of(proof): session_expiry(proof)}
+        self._revoked_until = _unexpired(self._revoked_until) | revoked
+        self._revoked_file.save(self._revoked_until)
 
     def refresh_token(self, renewal: RefreshGrant, after: str = "") -> str:
         """Issue a refresh token of the form ``session_id.window.secret``.

@@ -24,6 +24,7 @@ from starlette.requests import Request
 from starlette.responses import JSONResponse
 from starlette.routing import Route
 
+from shared.http.tokens.verifier import REMEMBERED_SUFFIX
 from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.logs import get_logger
 
@@ -37,6 +38,8 @@ RS256_CLIENT = "pages-rs256"
 """The client id whose ID tokens are signed with RS256, for libraries that do not support EdDSA."""
 
 PROOF = "proof+jwt"
+DEVICE_PROOF = "device+jwt"
+"""The types of proofs: of a session or a client secret, and of a remembered device. Neither passes for the other."""
 
 _PUBLIC_JWK_FIELDS = ("kty", "crv", "x", "n", "e", "kid", "use", "alg")
 
@@ -104,10 +107,12 @@ class Signer:
         client: str = DEFAULT_CLIENT_ID,
         lifetime_seconds: int = LIFETIME_SECONDS,
         now: Callable[[], float] = time.time,
+        is_remembered: bool = False,
     ) -> str:
         """Issue an access token (RFC 9068) for ``sub`` with the given officer ``roles``. ``now`` returns Unix time.
 
-        Raise ``ValueError`` if a role is not an officer role or the lifetime exceeds 15 minutes.
+        The token of a device that ``is_remembered`` has its own audience. Raise ``ValueError`` if a role is not an
+        officer role or the lifetime exceeds 15 minutes.
         """
         if not TOKEN_ROLES.issuperset(roles):
             raise ValueError("a token can only contain organ roles")
@@ -117,7 +122,7 @@ class Signer:
         issued_at = int(now())
         claims: dict[str, Any] = {
             "iss": self.issuer,
-            "aud": self._audience,
+            "aud": self._audience + REMEMBERED_SUFFIX if is_remembered else self._audience,
             "sub": sub,
             "iat": issued_at,
             "exp": issued_at + lifetime_seconds,
@@ -165,18 +170,18 @@ class Signer:
             return ""
         return str(claims["sub"])
 
-    def sign_proof(self, name: str, seconds: int) -> str:
-        """Return a signed JWT that serves as a person's session token or a system's client secret.
+    def sign_proof(self, name: str, seconds: int, type: str = PROOF) -> str:
+        """Return a signed JWT that serves as a session token, a client secret or the cookie of a remembered device.
 
         Only ``verify_proof`` accepts it. It expires after ``seconds``.
         """
         claims = {"aud": self.issuer, "sub": name, "exp": int(time.time()) + seconds}
         # Unique, so that each session can be revoked separately.
         claims["jti"] = secrets.token_urlsafe(9)
-        return jwt.encode(claims, PyJWK(self._jwk), headers={"typ": PROOF})
+        return jwt.encode(claims, PyJWK(self._jwk), headers={"typ": type})
 
-    def verify_proof(self, proof: str) -> str:
-        """Verify a session token or client secret and return the name in it, or an empty string if it is invalid."""
+    def verify_proof(self, proof: str, type: str = PROOF) -> str:
+        """Verify a proof of this ``type`` and return the name in it, or an empty string if it is invalid."""
         key = PyJWK(_public_jwk(self._jwk))
         try:
             decoded = jwt.decode_complete(proof, key, ["EdDSA"], audience=self.issuer)
@@ -184,7 +189,7 @@ class Signer:
             return ""
 
         # Check the type, because an access token can have the same audience.
-        return str(decoded["payload"]["sub"]) if decoded["header"].get("typ") == PROOF else ""
+        return str(decoded["payload"]["sub"]) if decoded["header"].get("typ") == type else ""
 
     def secret(self, name: str) -> bytes:
         """Derive a 32-byte secret from the signing key and ``name``."""

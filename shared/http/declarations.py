@@ -19,6 +19,7 @@ class Declaration:
     location: bool = False
     approval: bool = False
     runs_approved: bool = False
+    remembered: bool = False
 
 
 def declares[F: Callable[..., Any]](
@@ -27,6 +28,7 @@ def declares[F: Callable[..., Any]](
     location: bool = False,
     approval: bool = False,
     runs_approved: bool = False,
+    remembered: bool = False,
 ) -> Callable[[F], F]:
     """Declare the errors and response headers of a route function or dependency, for the OpenAPI document.
 
@@ -36,6 +38,7 @@ def declares[F: Callable[..., Any]](
     - ``location``: the response has a ``Location`` header with the URL of a new resource.
     - ``approval``: the request may need a second officer's approval, so the approval errors are added.
     - ``runs_approved``: the route runs approved requests, so it can return any of their errors.
+    - ``remembered``: the route accepts the token of a remembered device, and shows it nothing but circulars.
     """
 
     def decorate(function: F) -> F:
@@ -45,6 +48,7 @@ def declares[F: Callable[..., Any]](
             location=location,
             approval=approval,
             runs_approved=runs_approved,
+            remembered=remembered,
         )
         return function
 

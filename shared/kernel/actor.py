@@ -128,6 +128,7 @@ class Actor:
     - ``only_case``: the case that two officers have appointed the caller to. Only the routes that show such a case look
       it up.
     - ``only_reads``: True for a system that was admitted through the read-only permission ``READS_ALL``.
+    - ``is_remembered``: True if the token comes from a remembered device, which may only read and answer circulars.
     - ``has_read``: what the caller had read before writing, if the request says so. Only the routes of matters set it.
     """
 
@@ -139,6 +140,7 @@ class Actor:
     has_left: bool = False
     only_case: str | None = None
     only_reads: bool = False
+    is_remembered: bool = False
     has_read: ReadPosition | None = None
 
     @property

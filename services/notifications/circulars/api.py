@@ -149,6 +149,7 @@ async def draft_circular(body: DraftCircular, ctx: CurrentCircularsContext) -> C
 
 
 @router.get("", dependencies=[Depends(READERS)], summary="List circulars", tags=[ARCHIVE])
+@declares(remembered=True)
 async def list_circulars(
     ctx: CurrentCircularsContext,
     pager: CurrentPager,
@@ -219,6 +220,7 @@ async def list_circulars(
     summary="Get a circular",
     tags=[ARCHIVE],
 )
+@declares(remembered=True)
 async def read_circular(circular_id: CircularId, ctx: CurrentCircularsContext) -> CircularOut:
     """Returns a circular. The content of an issued circular never changes unless it is blocked (erased; see `blocked`).
     If the circular was corrected, `corrected_by` is the id of the correction.
@@ -550,6 +552,7 @@ async def add_circular_document(
     dependencies=[Depends(READERS_AND_APPROVERS)],
     summary="List the files attached to a circular",
 )
+@declares(remembered=True)
 async def list_circular_documents(
     circular_id: CircularId, ctx: CurrentCircularsContext
 ) -> CircularDocumentsOut:
@@ -570,7 +573,7 @@ async def list_circular_documents(
     response_class=Response,
     responses=FILE_RESPONSE,
 )
-@declares(ContentBlocked)
+@declares(ContentBlocked, remembered=True)
 async def download_circular_document(
     circular_id: CircularId, id: DocumentId, ctx: CurrentCircularsContext, request: Request
 ) -> Response:

@@ -34,6 +34,12 @@ NEW_LOGIN_COOKIE = "gongyue_new_login"
 SESSION_COOKIE = "gongyue_session"
 """The cookie with the session of Gongyue's own provider. Browsers send it only to that provider's path."""
 
+DEVICE_COOKIE = "gongyue_device"
+"""The cookie with which Gongyue's own provider remembers a device, for circulars only. It has the same path."""
+
+REMEMBERED = "remembered"
+"""The query parameter that says that the token of a remembered device is enough, at ``/sign-in`` and the provider."""
+
 REMINDER_SECONDS = 365 * 24 * 3_600
 """The lifetime of the two cookies that remind us of the provider's state. They must outlast any session."""
 

@@ -1,6 +1,7 @@
 """Gets a token from the provider, for a visitor who signs in or for a renewal."""
 
 import secrets
+import time
 
 import httpx
 from starlette.requests import Request
@@ -13,6 +14,7 @@ from services.portal.return_addresses import (
     is_download,
     language_for,
     language_prefix_of,
+    linked_member,
     member_choice_address,
     safe_return_path,
 )
@@ -23,6 +25,7 @@ from services.portal.sign_in.cookies import (
     ACTING_FOR_COOKIE,
     NEW_LOGIN_COOKIE,
     PENDING_RENEWAL_COOKIE,
+    REMEMBERED,
     REMINDER_SECONDS,
     SessionCookies,
 )
@@ -75,16 +78,18 @@ class SignInFlow:
         """Send the visitor to the provider.
 
         ``to``: the page to return to. ``login_hint``: who signs in. ``prompt``: ``none`` for a renewal.
+        ``remembered``: the token of a remembered device is enough.
         """
         query = request.query_params
         to = safe_return_path(query.get("to", "/"))
+        options = {REMEMBERED: "1"} if REMEMBERED in query else {}
         if query.get("prompt") != "none":
-            options = {name: query[name] for name in ("login_hint", "prompt") if name in query}
+            options |= {name: query[name] for name in ("login_hint", "prompt") if name in query}
             return await self._ask_provider(request, to, Purpose.INTERACTIVE, **options)
 
         if not may_renew(request):
             return self._cookies.return_without_token(to)
-        return await self._ask_provider(request, to, Purpose.RENEWAL)
+        return await self._ask_provider(request, to, Purpose.RENEWAL, **options)
 
     async def _ask_provider(
         self, request: Request, to: str, purpose: Purpose, **options: str
@@ -178,6 +183,8 @@ class SignInFlow:
             visitor = Visitor(tokens["access_token"], roles_claim=self._cookies.roles_claim)
             if is_renewal and visitor.sub != self._cookies.visitor(request).sub:
                 return self._refuse_other_person(request, to)
+            if visitor.has_expired(time.time()):  # the page would send the visitor here again
+                return self._handle_refusal(purpose, to, "token_refused")
 
             api = Api(self._api, visitor, "en")
             mandates = [] if visitor.roles else (await api.get("mandates"))["items"]
@@ -227,7 +234,7 @@ class SignInFlow:
         elif len(members) == 1:
             (member,) = members
         elif member not in members:
-            member = ""
+            member = linked_member(page) if linked_member(page) in members else ""
 
         if members and not member:
             page = member_choice_address(page)
@@ -260,6 +267,8 @@ def _delete_unless_set(response: Response, cookie: str) -> None:
 
 async def _is_external_officer(api: Api) -> bool:
     """Check whether the visitor was appointed for one case. The token of such an officer has no roles."""
+    if api.visitor.is_remembered:  # the provider remembers no officer's device
+        return False
     try:
         return bool((await api.get("officers/self")).get("only_case"))
     except Refused as refusal:

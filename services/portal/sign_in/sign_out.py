@@ -14,6 +14,7 @@ from services.portal.sign_in import attempts
 from services.portal.sign_in.cookies import (
     AFTER_SIGN_OUT_COOKIE,
     CALLBACK_PATH,
+    DEVICE_COOKIE,
     ID_TOKEN_COOKIE,
     NEW_LOGIN_COOKIE,
     SESSION_COOKIE,
@@ -51,6 +52,7 @@ class SignOut:
             response = RedirectResponse(f"/{language_for(request, to)}/{SIGNED_OUT_PAGE}", 303)
             if self._provider.is_own:
                 response.delete_cookie(SESSION_COOKIE, self._provider.path)
+                response.delete_cookie(DEVICE_COOKIE, self._provider.path)
 
         self._cookies.end_session(response)
         return response

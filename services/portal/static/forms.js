@@ -83,7 +83,9 @@ async function isSignedIn(form) {
   if (!form.dataset.tokenStatus) return true;
 
   const hasFiles = [...form.querySelectorAll("[type=file]")].some((input) => input.files.length);
-  const status = await fetchInTime(form.dataset.tokenStatus + (hasFiles ? "?files" : ""))
+  const address = new URL(form.dataset.tokenStatus, location.href);
+  if (hasFiles) address.searchParams.set("files", "");
+  const status = await fetchInTime(address)
     .then((response) => response.json())
     .catch(() => null); // sending will show what is wrong
   form.querySelector(".signed-out")?.remove();

@@ -17,10 +17,12 @@ from services.portal.client.endpoints import AwaitsApproval
 from services.portal.languages import LANGUAGES
 from services.portal.return_addresses import language_prefix_of
 from services.portal.sign_in.flow import SignInRefused
+from services.portal.sign_in.renewal import sign_in_address
 from services.portal.web.file_fields import UploadsField
 from services.portal.web.form_data import UnreadableForm
 from services.portal.web.i18n import _, using_language
 from services.portal.web.menu import MENU
+from services.portal.web.navigation import is_opened_by_person
 from services.portal.web.page import Page, Redirect, load_visitor, page_of, reading_form
 from services.portal.web.refusals import ActionUnavailable, TooManyRows, message_of
 from services.portal.web.site import Site
@@ -53,17 +55,19 @@ def install(app: FastAPI) -> None:
     @app.exception_handler(Refused)
     async def refused(request: Request, refusal: Refused) -> Response:
         page = page_of(request)
-        is_token_rejected = refusal.status == HTTPStatus.UNAUTHORIZED and page.visitor.token
-        sign_in = page.site.sign_in
-        if is_token_rejected and sign_in and (renewal := sign_in.renewal.at_once(request)):
-            return renewal
 
         # Some records are public, but their forms are not. Signing in may be all that is missing.
-        if isinstance(refusal, ActionUnavailable) and not page.visitor.token:
+        is_form_withheld = isinstance(refusal, ActionUnavailable) and not page.visitor.token
+        # A remembered device finds no message but those about circulars.
+        is_missing_message = refusal.status == HTTPStatus.NOT_FOUND and page.path.startswith(
+            "inbox/"
+        )
+        if is_form_withheld or (is_missing_message and page.visitor.is_remembered):
             refusal = Refused(HTTPStatus.UNAUTHORIZED, {"code": "sign_in_required"})
 
-        # The link in an e-mail leads here, so this can be the first page of a process.
         if refusal.status == HTTPStatus.UNAUTHORIZED and not page.is_offline:
+            if response := _redirect_to_sign_in(page):
+                return response
             await page.site.association.refresh()
         return error_page(page, refusal)
 
@@ -81,6 +85,26 @@ def install(app: FastAPI) -> None:
         log.error("page failed", exc_info=error)
         problem = {"detail": _("Something went wrong on our side.")}
         return error_page(page_of(request), Refused(HTTPStatus.INTERNAL_SERVER_ERROR, problem))
+
+
+def _redirect_to_sign_in(page: Page) -> Response | None:
+    """Send a visitor who lacks a token, or whose token is not enough, to sign in. Return None to show the error.
+
+    A remembered device is asked for a code. Any other token that the API rejects is renewed once.
+    """
+    request = page.request
+    if page.site.sign_in is None:
+        return None
+    if page.visitor.token and not page.visitor.is_remembered:
+        return page.site.sign_in.renewal.at_once(
+            request, accepts_remembered=page.accepts_remembered
+        )
+    if request.method != "GET" or not is_opened_by_person(request):
+        return None
+
+    accepts_remembered = page.accepts_remembered and not page.visitor.is_remembered
+    address = sign_in_address(page.address, accepts_remembered=accepts_remembered)
+    return RedirectResponse(address, HTTPStatus.SEE_OTHER)
 
 
 def sign_in_refusals(site: Site) -> Middleware:

@@ -24,6 +24,9 @@ LEEWAY_SECONDS = 30
 MAX_CACHED_TOKENS = 4_096
 ALGORITHMS: Final[tuple[Algorithm, ...]] = ("EdDSA", "ES256", "RS256")
 
+REMEMBERED_SUFFIX = "/remembered-device"
+"""Follows the audience in the token of a remembered device, so that nothing mistakes it for an ordinary token."""
+
 _COMPACT: Final = re.compile(r"([\w-]+)\.([\w-]+)\.[\w-]+", re.ASCII)
 
 # PyJWT always uses the system clock. TokenVerifier checks these claims itself, against its own clock.
@@ -80,6 +83,7 @@ class TokenVerifier:
     ) -> None:
         self._issuer = issuer
         self._audience = audience
+        self._remembered_audience = audience + REMEMBERED_SUFFIX
         self._max_lifetime_seconds = longest_seconds
         self._roles_claim = roles_claim
         self._clock = machine_clock
@@ -132,7 +136,7 @@ class TokenVerifier:
             token,
             key,
             algorithms=[key.algorithm_name],
-            audience=self._audience,
+            audience=[self._audience, self._remembered_audience],
             issuer=self._issuer.address,
             options=_OPTIONS,
         )
@@ -143,8 +147,12 @@ class TokenVerifier:
         if "at_hash" in payload:
             raise BadToken("an ID token, not an access token")
 
-        roles = roles_in(payload, self._roles_claim)
-        actor = Actor(subject=self._subject(payload, claims.sub), roles=roles)
+        subject = self._subject(payload, claims.sub)
+        audiences = payload["aud"] if isinstance(payload["aud"], list) else [payload["aud"]]
+        if self._audience in audiences:
+            actor = Actor(subject, roles=roles_in(payload, self._roles_claim))
+        else:
+            actor = Actor(subject, is_remembered=True)
 
         self._verified[digest] = claims.exp + LEEWAY_SECONDS, actor
         return actor

@@ -14,7 +14,7 @@ import pytest_asyncio
 
 from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE
 from services.portal.views.home.open_cases import MAX_CASES
-from services.portal.views.home.task_sources import MAX_MEMBERS
+from services.portal.web.page import MAX_MEMBERS
 from shared.http.access.rules import MEMBER_HEADER
 from shared.kernel.actor import Scope
 from tests.architecture.source_code import SERVICES, declared

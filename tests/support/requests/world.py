@@ -146,6 +146,12 @@ class World:
         """Return an API client for the kind of caller ``who``. ``own`` overrides the member ``self.own``."""
         return Caller(self.http, self.bearer(who), self._member(who, own))
 
+    def remembered(self, who: Who) -> Caller:
+        """Return an API client with the token of a device that is remembered for ``who``."""
+        roles = [ORGAN[who]] if who in ORGAN else []
+        token = self._issuer.token(sub=who.value, roles=roles, is_remembered=True)
+        return Caller(self.http, token, self._member(who, ""))
+
     def _member(self, who: Who, own: str) -> str | None:
         units = {Who.OTHER: self.other, Who.LEFT: self.left}
         return (own or self.own) if who in OWN else units.get(who)

@@ -156,14 +156,22 @@ def test_sign_in_returns_to_any_page_of_the_portal(to: str) -> None:
     assert safe_return_path(to) == to
 
 
-async def test_the_page_that_asks_to_sign_in_names_the_association() -> None:
-    def network(request: httpx.Request) -> httpx.Response:
-        if request.url.path.endswith("/association"):
-            return httpx.Response(200, json={"name_zh": "云川市互联网行业协会"})
-        return httpx.Response(401, json={"code": "sign_in_required"})
+def needs_a_token(request: httpx.Request) -> httpx.Response:
+    if request.url.path.endswith("/association"):
+        return httpx.Response(200, json={"name_zh": "云川市互联网行业协会"})
+    return httpx.Response(401, json={"code": "sign_in_required"})
 
-    async with portal_browser(network) as browser:
-        page = await browser.get("/zh/inbox")
+
+async def test_a_signed_out_visitor_goes_straight_to_sign_in() -> None:
+    async with portal_browser(needs_a_token) as browser:
+        page = await browser.get("/zh/inbox/ntc_1?for=mem_1")
+
+    assert page.headers["location"] == "/sign-in?to=%2Fzh%2Finbox%2Fntc_1%3Ffor%3Dmem_1"
+
+
+async def test_a_preview_of_a_link_starts_no_sign_in_and_names_the_association() -> None:
+    async with portal_browser(needs_a_token) as browser:
+        page = await browser.get("/zh/inbox", headers={"Sec-Purpose": "prefetch"})
 
     assert page.status_code == 401
     assert "云川市互联网行业协会" in page.text

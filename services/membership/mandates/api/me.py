@@ -13,6 +13,7 @@ from services.membership.mandates.schemas import MANDATE, MandateOut
 from services.membership.members.api import CurrentContext
 from services.membership.register.domain.mandate import effective_scopes
 from shared.http.access.rules import SIGNED_IN
+from shared.http.declarations import declares
 from shared.http.responses.views import SUBJECT, SubjectOut, View, response_example
 from shared.http.route import ServiceRoute
 from shared.kernel.actor import Actor, Role, Scope
@@ -107,6 +108,7 @@ class MeOut(View):
 
 
 @router.get("", dependencies=[Depends(SIGNED_IN)], summary="Get your identity and permissions")
+@declares(remembered=True)
 async def read_me(
     ctx: CurrentContext,
     summary: Annotated[bool, Query(description="Also return `summary`.")] = False,
@@ -121,7 +123,7 @@ async def read_me(
     names = [officer_record.name, *(row.name for row in reversed(mandates))]
 
     own_summary = None
-    if summary:
+    if summary and not ctx.actor.is_remembered:
         records = await store.own_records(ctx.db, ctx.actor)
         own_summary = OwnSummaryOut.from_row(
             records, has_appointed_case=officer_record.only_case is not None
@@ -142,6 +144,7 @@ async def read_me(
     status_code=204,
     summary="Report that you have signed in",
 )
+@declares(remembered=True)
 async def report_sign_in(ctx: CurrentContext) -> None:
     """Marks your valid mandates as used, so that registrars see in `/v1/member-access` that your members have signed
     in. A frontend calls this when `/v1/me` has a mandate whose `is_used` is false.

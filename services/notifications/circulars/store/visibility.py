@@ -35,6 +35,7 @@ from services.notifications.mail.store.officer_emails import digest_of
 from services.notifications.notices.domain.notice import (
     ANY_ROLE,
     CIRCULAR_ISSUED,
+    CIRCULAR_KINDS,
     AcknowledgementDeadline,
     MuteChannel,
 )
@@ -175,7 +176,8 @@ def inbox_access_filters(actor: Actor) -> frozenset[str]:
     """Return the names of the inbox query filters that restrict the results to notices that the caller may see."""
     if actor.roles:
         return frozenset({"roles"})
-    return frozenset({"earlier" if actor.is_former else "covered"})
+    filters = frozenset({"earlier" if actor.is_former else "covered"})
+    return filters | {"circulars"} if actor.is_remembered else filters
 
 
 _IS_UNREAD = notice_readings.c.read_at.is_(None)
@@ -194,6 +196,7 @@ INBOX_FILTERS = {
     "outstanding": or_(_IS_UNACKNOWLEDGED, _IS_UNANSWERED),
     "category": notices.c.category == bindparam("category", type_=notices.c.category.type),
     "about_id": notices.c.about_id == bindparam("about_id"),
+    "circulars": or_(*(notices.c.kind == kind for kind in CIRCULAR_KINDS)),
     "covered": is_covered(earlier=False),
     "earlier": and_(notices.c.register_version < END_OF_MANDATE, is_covered(earlier=True)),
     "q": matches_search(notices),

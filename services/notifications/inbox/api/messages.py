@@ -62,6 +62,7 @@ notice_router = APIRouter(prefix="/v1/inbox", tags=["Read the inbox"], route_cla
 
 
 @router.get("", dependencies=[Depends(READERS)], summary="List the notices in your inbox")
+@declares(remembered=True)
 async def list_inbox(
     ctx: CurrentContext,
     pager: CurrentPager,
@@ -129,6 +130,7 @@ async def list_inbox(
 @router.get(
     "/counts", dependencies=[Depends(READERS)], summary="Count unread and unacknowledged notices"
 )
+@declares(remembered=True)
 async def count_inbox(ctx: CurrentContext) -> InboxCountsOut:
     """Returns how many notices in your inbox are unread, and how many still require an acknowledgement or a reply."""
     row = await store.count_inbox(ctx.db, ctx.actor)
@@ -136,6 +138,7 @@ async def count_inbox(ctx: CurrentContext) -> InboxCountsOut:
 
 
 @router.post("/read", dependencies=[Depends(READERS)], summary="Mark all notices as read")
+@declares(remembered=True)
 async def mark_all_read(ctx: CurrentContext) -> InboxCountsOut:
     """Marks all notices in your inbox as read: for the whole unit, or only for you if you are an officer. This does not
     acknowledge any notices.
@@ -150,6 +153,7 @@ async def mark_all_read(ctx: CurrentContext) -> InboxCountsOut:
 @notice_router.get(
     "/{notice_id}", dependencies=[Depends(READERS)], summary="Get a notice from your inbox"
 )
+@declares(remembered=True)
 async def read_notice(notice_id: NoticeId, ctx: CurrentContext) -> NoticeOut:
     """Returns a notice with its body. This does not mark the notice as read, because the caller may be an automated
     system.
@@ -164,7 +168,7 @@ async def read_notice(notice_id: NoticeId, ctx: CurrentContext) -> NoticeOut:
     response_class=Response,
     responses={200: {"content": {"application/json": {"schema": {"type": "object"}}}}},
 )
-@declares(ContentBlocked)
+@declares(ContentBlocked, remembered=True)
 async def read_original(notice_id: NoticeId, ctx: CurrentContext) -> Response:
     """Returns the notice as the exact JSON document whose SHA-256 hash is recorded in the public log. The name of the
     log entry is the SHA-256 hash of `notice/` followed by the notice's id.
@@ -179,6 +183,7 @@ async def read_original(notice_id: NoticeId, ctx: CurrentContext) -> Response:
 @notice_router.post(
     "/{notice_id}/read", dependencies=[Depends(READERS)], summary="Mark a notice as read"
 )
+@declares(remembered=True)
 async def mark_notice_read(notice_id: NoticeId, ctx: CurrentContext) -> NoticeOut:
     """Marks a notice as read: for the whole unit, or only for you if you are an officer. Repeating the request has no
     effect.
@@ -189,7 +194,7 @@ async def mark_notice_read(notice_id: NoticeId, ctx: CurrentContext) -> NoticeOu
 @notice_router.post(
     "/{notice_id}/acknowledgement", dependencies=[Depends(MEMBERS)], summary="Acknowledge a notice"
 )
-@declares(NoAcknowledgementAsked)
+@declares(NoAcknowledgementAsked, remembered=True)
 async def acknowledge_notice(notice_id: NoticeId, ctx: CurrentContext) -> NoticeOut:
     """Acknowledges a notice for the whole unit and marks it as read. Repeating the request has no effect.
 

@@ -91,7 +91,13 @@ async def _validated(
     summary="Submit your answers to a notice's reply slip",
 )
 @declares(
-    NoAcknowledgementAsked, NoReplyAsked, Outdated, ReplyFixed, ReplyIncorrect, ReplyToCorrected
+    NoAcknowledgementAsked,
+    NoReplyAsked,
+    Outdated,
+    ReplyFixed,
+    ReplyIncorrect,
+    ReplyToCorrected,
+    remembered=True,
 )
 async def reply_to_notice(notice_id: NoticeId, body: SendReply, ctx: CurrentContext) -> NoticeOut:
     """Saves your unit's answers to the notice's `questions` and acknowledges the notice. Only the first question is
@@ -112,7 +118,7 @@ async def reply_to_notice(notice_id: NoticeId, body: SendReply, ctx: CurrentCont
     openapi_extra=FILE_BODY,
     summary="Upload a file for your reply to a notice",
 )
-@declares(NoReplyAsked, ReplyFixed, ReplyToCorrected, TooManyReplyFiles)
+@declares(NoReplyAsked, ReplyFixed, ReplyToCorrected, TooManyReplyFiles, remembered=True)
 async def add_reply_file(
     notice_id: NoticeId, upload: CurrentUpload, ctx: CurrentContext, title: FileName
 ) -> ReplyFileOut:
@@ -130,6 +136,7 @@ async def add_reply_file(
     response_class=Response,
     responses=FILE_RESPONSE,
 )
+@declares(remembered=True)
 async def download_reply_file(id: DocumentId, ctx: CurrentContext, request: Request) -> Response:
     """Returns a file uploaded for a reply slip. Available to the secretary and to the unit that the reply belongs
     to.

@@ -17,6 +17,7 @@ from services.portal.views.circulars.follow_up import PAGE_SIZE, read_follow_up
 from services.portal.views.circulars.forwarding import passed_on_until, with_originals
 from services.portal.views.circulars.inbox import first_reply_form
 from services.portal.views.circulars.labels import CATEGORIES, split_category
+from services.portal.views.circulars.other_members import members_that_owe
 from services.portal.views.circulars.reading import mark_as_opened
 from services.portal.views.circulars.recipients import members_with
 from services.portal.views.documents.circulars import papers_of, read_reply_request
@@ -24,7 +25,7 @@ from services.portal.views.documents.numbers import circular_number_field, sugge
 from services.portal.web.fields import CheckboxesField, DateTimeField, HiddenField, TextAreaField
 from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _l, pgettext
-from services.portal.web.page import CurrentPage, Page
+from services.portal.web.page import REMEMBERED_DEVICE, CurrentPage, Page
 from services.portal.web.params import OptionalBool
 from services.portal.web.progress import Stage, progress_line
 from services.portal.web.refused_notices import read_refused_notices
@@ -155,7 +156,7 @@ class TextBlockingForm(CircularBlockingForm):
     )
 
 
-@router.get("")
+@router.get("", dependencies=REMEMBERED_DEVICE)
 async def circular_list(
     page: CurrentPage,
     status: str = "",
@@ -187,7 +188,7 @@ async def circular_list(
     )
 
 
-@router.get("/{id}")
+@router.get("/{id}", dependencies=REMEMBERED_DEVICE)
 async def circular_page(
     page: CurrentPage, id: str, status: str = "", q: str = "", cursor: str | None = None
 ) -> Response:
@@ -200,7 +201,8 @@ async def circular_page(
         if context["message"]:
             context["message"] = await mark_as_opened(page, context["message"])
         form = await first_reply_form(page, context["message"])
-        return await page.render("circulars/received.html", form=form, **context)
+        owing = await members_that_owe(page, id)
+        return await page.render("circulars/received.html", form=form, owing=owing, **context)
 
     editions = await with_originals(page.api, circular) if circular.status == "issued" else []
     recorded_by = [forwarding.by for edition in editions for forwarding in edition.forwardings]

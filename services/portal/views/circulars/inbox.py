@@ -3,18 +3,21 @@
 import asyncio
 from collections.abc import Sequence
 from typing import Literal
+from urllib.parse import urlencode
 
 from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
 from services.portal.client.endpoints import path_of
 from services.portal.client.notifications.inbox import Message, MessageHeading
-from services.portal.client.notifications.notices import CIRCULAR_ISSUED
+from services.portal.client.notifications.notices import CIRCULAR_ISSUED, CIRCULAR_REMINDER
 from services.portal.documents.circular_papers import CircularPapers
 from services.portal.documents.model import Paper
+from services.portal.return_addresses import LINKED_MEMBER, linked_member
 from services.portal.views.cases.results import render_result
 from services.portal.views.circulars.headlines import what_happened
 from services.portal.views.circulars.labels import MESSAGE_CATEGORIES, category_of
+from services.portal.views.circulars.other_members import members_that_owe
 from services.portal.views.circulars.reading import mark_as_opened
 from services.portal.views.circulars.reply_form import ReplyForm, reply_form
 from services.portal.views.documents.circulars import papers_of
@@ -23,7 +26,7 @@ from services.portal.web.fields import CheckboxesField, TextField
 from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l, _lp, localized
 from services.portal.web.menu import STAFF
-from services.portal.web.page import Back, CurrentPage, Page
+from services.portal.web.page import REMEMBERED_DEVICE, Back, CurrentPage, Page
 from services.portal.web.params import OptionalBool
 from services.portal.web.refusals import ActionUnavailable
 from shared.kernel.letter_text import circular_text, letter_text
@@ -95,7 +98,7 @@ class EmailForm(Form):
     email = TextField(_l("Your e-mail address"), input_type="email")
 
 
-@router.get("")
+@router.get("", dependencies=REMEMBERED_DEVICE)
 async def message_list(
     page: CurrentPage,
     unread: OptionalBool = None,
@@ -145,7 +148,7 @@ def threads_of(messages: Sequence[MessageHeading]) -> list[list[MessageHeading]]
     return list(threads.values())
 
 
-@router.api_route("/read", methods=FORM)
+@router.api_route("/read", methods=FORM, dependencies=REMEMBERED_DEVICE)
 async def mark_all_read(page: CurrentPage) -> Response:
     page.require("member", *STAFF)
     form = await page.form(Form)
@@ -191,12 +194,16 @@ async def remove_email(page: CurrentPage) -> Response:
     return await page.render_form(form, STOP_EMAIL, Back("inbox", _("Inbox")))
 
 
-@router.get("/{id}")
+@router.get("/{id}", dependencies=REMEMBERED_DEVICE)
 async def message_page(page: CurrentPage, id: str) -> Response:
     """Show a message. A case result, a circular or a numbered notice is shown as an official document."""
     message = await mark_as_opened(page, await page.api.inbox.get(id))
     linked_path = path_of(message.link).partition("?")[0]
     linked_id = linked_path.rpartition("/")[2]
+
+    # The e-mail has already shown a reminder's text, and its button promises the form.
+    if message.kind == CIRCULAR_REMINDER and (member_id := linked_member(page.address)):
+        return page.redirect(f"{linked_path}?{urlencode({LINKED_MEMBER: member_id})}")
 
     if message.kind == RESULT_PUBLISHED:
         try:
@@ -227,6 +234,7 @@ async def message_page(page: CurrentPage, id: str) -> Response:
         papers=circular_papers,
         document=document,
         proof=public_log_link,
+        owing=await members_that_owe(page, linked_id) if is_circular else None,
         form=await first_reply_form(page, message),
     )
 
@@ -252,7 +260,7 @@ async def _reply_form(page: Page, message: Message) -> ReplyForm:
     )
 
 
-@router.api_route("/{id}/reply", methods=FORM)
+@router.api_route("/{id}/reply", methods=FORM, dependencies=REMEMBERED_DEVICE)
 async def reply_to_circular(page: CurrentPage, id: str) -> Response:
     message = await page.api.inbox.get(id)
     if not message.questions or (page.formdata is None and "reply" not in message.allowed_actions):
@@ -268,7 +276,7 @@ async def reply_to_circular(page: CurrentPage, id: str) -> Response:
     return await page.render_form(form, REPLY, back, "inbox/reply.html", message=message)
 
 
-@router.api_route("/{id}/{action}", methods=FORM)
+@router.api_route("/{id}/{action}", methods=FORM, dependencies=REMEMBERED_DEVICE)
 async def mark_message(
     page: CurrentPage, id: str, action: Literal["read", "acknowledgement"]
 ) -> Response:

@@ -25,7 +25,7 @@ from services.portal.views.documents.responses import (
     send_word,
 )
 from services.portal.web.i18n import _, localized
-from services.portal.web.page import MAX_MEMBER_IDS, Back, CurrentPage, Page
+from services.portal.web.page import MAX_MEMBER_IDS, REMEMBERED_DEVICE, Back, CurrentPage, Page
 from shared.http.lists.paging import MAX_PAGE_SIZE
 from shared.kernel.letter_text import Paragraph
 
@@ -44,8 +44,8 @@ async def circular_as_word(page: CurrentPage, id: str) -> Response:
     return await send_word(page, papers.all(), is_allowed=is_staff(page))
 
 
-@router.get("/circulars/{id}/slip")
-@router.get("/circulars/{id}/slip.docx")
+@router.get("/circulars/{id}/slip", dependencies=REMEMBERED_DEVICE)
+@router.get("/circulars/{id}/slip.docx", dependencies=REMEMBERED_DEVICE)
 async def reply_slip(page: CurrentPage, id: str) -> Response:
     papers = await _load_papers(page, id)
     if not papers.has_slip:

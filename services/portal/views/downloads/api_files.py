@@ -9,7 +9,7 @@ from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
 from services.portal.views.downloads.file_names import media_type_of, with_extension
-from services.portal.web.page import PublicPage
+from services.portal.web.page import REMEMBERED_DEVICE, PublicPage
 from shared.http.responses.files import BYTES, download_headers
 from shared.http.responses.spreadsheet import CSV, XLSX
 from shared.kernel.headers import media_type_in
@@ -20,7 +20,7 @@ router = APIRouter()
 SPREADSHEETS = {"csv": CSV, "xlsx": XLSX}
 
 
-@router.get("/{path:path}")
+@router.get("/{path:path}", dependencies=REMEMBERED_DEVICE)
 async def api_file(page: PublicPage, path: str) -> Response:
     """Download the resource at ``path`` below ``/v1``. A list with ``.csv`` or ``.xlsx`` comes in that format."""
     if any(segment in ("", ".", "..") for segment in path.split("/")):

@@ -3,12 +3,12 @@
 from fastapi import APIRouter, Response
 
 from services.portal.return_addresses import DOWNLOAD_PAGE, is_download, safe_return_path
-from services.portal.web.page import PublicPage
+from services.portal.web.page import REMEMBERED_DEVICE, PublicPage
 
 router = APIRouter()
 
 
-@router.get(f"/{DOWNLOAD_PAGE}")
+@router.get(f"/{DOWNLOAD_PAGE}", dependencies=REMEMBERED_DEVICE)
 async def offer_download(page: PublicPage, to: str = "") -> Response:
     download = safe_return_path(to)
     if not is_download(download):

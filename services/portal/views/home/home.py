@@ -17,10 +17,8 @@ from services.portal.views.cases.labels import STATUSES as CASE_STATUSES
 from services.portal.views.home import first_steps
 from services.portal.views.home.open_cases import beside_banner, open_cases_among, read_own_cases
 from services.portal.views.home.task_sources import (
-    MAX_MEMBERS,
     MAX_TASKS,
     application_tasks,
-    other_members,
     read_tasks,
 )
 from services.portal.views.home.tasks import (
@@ -36,7 +34,7 @@ from services.portal.views.members.growth import growth_chart
 from services.portal.views.office.overdue import read_overdue
 from services.portal.web.citations import full_labels
 from services.portal.web.menu import STAFF
-from services.portal.web.page import CurrentPage, Page, PublicPage
+from services.portal.web.page import MAX_MEMBERS, REMEMBERED_DEVICE, CurrentPage, Page, PublicPage
 from services.portal.web.refused_notices import refused_on_home
 
 router = APIRouter()
@@ -50,6 +48,8 @@ IN_PROGRESS = ("submitted", "returned", "approved")
 @router.get("/")
 async def home(page: CurrentPage) -> Response:
     """Show the dashboard for the visitor's roles, or the public page if the visitor is not signed in."""
+    if page.token_holder.is_remembered:
+        page.require("signed-in")
     if not page.visitor.token:
         return await _public_home(page)
 
@@ -88,7 +88,7 @@ async def home(page: CurrentPage) -> Response:
         sectors=await page.site.texts.sectors() if member else {},
         open_cases=open_cases,
         **_task_lists([*beside_banner(tasks, open_cases, page.visitor.member)], today),
-        members_left_out=max(0, len(other_members(page)) - (MAX_MEMBERS - 1)),
+        members_left_out=max(0, len(page.other_members) - (MAX_MEMBERS - 1)),
         steps=steps,
         news=[(message, headline_of(message)) for message in news_in(unread)],
         deletions=[request for request in deletions if _is_recent(page, request, today)],
@@ -106,7 +106,7 @@ async def home(page: CurrentPage) -> Response:
     )
 
 
-@router.get("/menu")
+@router.get("/menu", dependencies=REMEMBERED_DEVICE)
 async def menu(page: PublicPage) -> Response:
     """Show every link. On a phone, this is the tab "More"."""
     return await page.render("menu.html")

@@ -8,7 +8,7 @@ from services.portal.api import NO_MEMBER
 from services.portal.client.agenda import Agenda
 from services.portal.client.dashboard import Application, ListedMatter
 from services.portal.client.endpoints import path_of
-from services.portal.client.lookups import Convention, OwnMandate
+from services.portal.client.lookups import Convention
 from services.portal.client.models import Listing, Service
 from services.portal.client.root import Client
 from services.portal.documents.postal_service import POSTAL_TITLES
@@ -20,11 +20,8 @@ from services.portal.views.office.register_approvals import (
 )
 from services.portal.web.i18n import _, ngettext, pgettext
 from services.portal.web.menu import APPROVERS
-from services.portal.web.page import Page
+from services.portal.web.page import MAX_MEMBERS, Page
 from shared.kernel.agenda import WAITING
-
-MAX_MEMBERS = 10
-"""The home page reads the deadlines of this many of a person's members, and says how many it leaves out."""
 
 MAX_TASKS = 20
 """Each list contributes this many tasks. An agenda contributes this many overdue ones, and as many others."""
@@ -62,16 +59,9 @@ async def read_tasks(page: Page, text: Convention | None) -> list[Task]:
     return [task for tasks in task_lists for task in tasks]
 
 
-def other_members(page: Page) -> list[OwnMandate]:
-    """List the members that the visitor represents besides the chosen one, present members first."""
-    mandates = page.me.mandates if page.me and not page.visitor.roles else []
-    others = (mandate for mandate in mandates if mandate.member_id != page.visitor.member)
-    return sorted(others, key=lambda mandate: not mandate.is_member)
-
-
 async def _deadlines(page: Page) -> list[Task]:
     """Return the tasks in the visitor's agendas, and in those of the other members that the visitor represents."""
-    others = other_members(page)[: MAX_MEMBERS - 1]
+    others = page.other_members[: MAX_MEMBERS - 1]
     services = [name for name, roles in AGENDA_READERS.items() if page.has_role(*roles)]
     own_agendas, *other_agendas = await asyncio.gather(
         _agendas(page, page.api, services),

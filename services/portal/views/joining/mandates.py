@@ -7,11 +7,11 @@ from fastapi.responses import RedirectResponse
 
 from services.portal.api import NO_MEMBER
 from services.portal.client.lookups import OwnMandate
-from services.portal.return_addresses import safe_return_path
+from services.portal.return_addresses import linked_member, safe_return_path
 from services.portal.web.fields import TextField
 from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _, _l
-from services.portal.web.page import Back, Page, PublicPage
+from services.portal.web.page import REMEMBERED_DEVICE, Back, Page, PublicPage
 from services.portal.web.refusals import message_of
 
 router = APIRouter()
@@ -40,13 +40,18 @@ class ClaimForm(Form):
     )
 
 
-@router.get("/mandates")
+@router.get("/mandates", dependencies=REMEMBERED_DEVICE)
 async def mandate_list(page: PublicPage, to: str = "") -> Response:
+    """List the visitor's organizations. If the page ``to`` is for one that is not the chosen one, offer only that."""
+    linked = page.mandate_for(linked_member(to))
+    if linked and linked is not page.company:
+        return await page.render("mandates/switch.html", linked=linked, to=to)
+
     mandates = await _mandates_of(page)
     return await page.render("mandates/list.html", mandates=mandates, to=to, claim=CLAIM)
 
 
-@router.post("/mandates")
+@router.post("/mandates", dependencies=REMEMBERED_DEVICE)
 async def choose_mandate(page: PublicPage, to: str = "") -> Response:
     """Switch to the chosen organization and go to ``to``. Show the list again if the visitor does not represent it."""
     chosen = page.formdata.get("act_for") if page.formdata else None

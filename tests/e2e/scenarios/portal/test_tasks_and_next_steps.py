@@ -14,7 +14,8 @@ from lxml import html
 from deploy.demo.association import NO_CONFLICT, TEXT, finding
 from deploy.demo.caller import path_of
 from services.portal.sign_in import ACCESS_TOKEN_COOKIE, ACTING_FOR_COOKIE
-from services.portal.views.home.task_sources import MAX_MEMBERS, MAX_TASKS
+from services.portal.views.home.task_sources import MAX_TASKS
+from services.portal.web.page import MAX_MEMBERS
 from shared.kernel.actor import Role
 from shared.kernel.ids import short_id
 from tests.support.deployment.topologies import Suite, embedded
