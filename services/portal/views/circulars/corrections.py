@@ -1,7 +1,11 @@
 """A correction's date for replies, and the form that says which reworded questions keep their answers."""
 
+import asyncio
+from collections import Counter
 from collections.abc import Sequence
 from datetime import date
+from difflib import SequenceMatcher
+from heapq import nlargest
 
 from services.portal.client.notifications.circulars import (
     AudienceInput,
@@ -18,6 +22,8 @@ from services.portal.web.i18n import _
 from services.portal.web.page import Page
 
 ASK_AGAIN = "again"
+MAX_CANDIDATES = 10
+"""The most new texts that are offered for an old one. Otherwise 100 reworded options need 10,000 buttons."""
 
 
 async def read_due_date(page: Page, circular: Circular) -> date | None:
@@ -57,7 +63,7 @@ async def rewordings_form(
     page: Page, draft: Circular, rewordings: Sequence[Rewording]
 ) -> RewordingsForm:
     """Create the form with the decisions so far. An open one has no default, because either choice can do harm."""
-    fields = {f"r{number}": _field(rewording) for number, rewording in enumerate(rewordings)}
+    fields = await asyncio.to_thread(_fields, rewordings)
     initial = {
         f"r{number}": str(old.candidates.index(old.new_text)) if old.new_text else ASK_AGAIN
         for number, old in enumerate(rewordings)
@@ -69,7 +75,30 @@ async def rewordings_form(
     return await page.form(form_class, draft, "draft", **initial)
 
 
-def _field(rewording: Rewording) -> RadioField:
+def _fields(rewordings: Sequence[Rewording]) -> dict[str, RadioField]:
+    fields = {}
+    seen = Counter[tuple[str, ...]]()
+    for number, rewording in enumerate(rewordings):
+        # Texts with the same candidates come from the same list.
+        place = seen[tuple(rewording.candidates)]
+        seen[tuple(rewording.candidates)] += 1
+        fields[f"r{number}"] = _field(rewording, _shortlist(rewording, place))
+    return fields
+
+
+def _shortlist(rewording: Rewording, place: int) -> list[int]:
+    """Return the positions of the candidates to offer: the chosen one, the one in the same place, and the most similar."""
+    matcher = SequenceMatcher(b=rewording.option or rewording.question)
+
+    def rank(position: int) -> tuple[bool, float]:
+        text = rewording.candidates[position]
+        matcher.set_seq1(text)
+        return text == rewording.new_text or position == place, matcher.quick_ratio()
+
+    return sorted(nlargest(MAX_CANDIDATES, range(len(rewording.candidates)), key=rank))
+
+
+def _field(rewording: Rewording, positions: Sequence[int]) -> RadioField:
     label = _("The earlier question “%(question)s”", question=rewording.question)
     if rewording.option is not None:
         label = _(
@@ -79,8 +108,10 @@ def _field(rewording: Rewording) -> RadioField:
         )
 
     choices = {
-        str(position): _("Same meaning as “%(text)s”: keep the answers", text=text)
-        for position, text in enumerate(rewording.candidates)
+        str(position): _(
+            "Same meaning as “%(text)s”: keep the answers", text=rewording.candidates[position]
+        )
+        for position in positions
     }
     return RadioField(
         label, choices={**choices, ASK_AGAIN: _("Different meaning, or removed: ask again")}
