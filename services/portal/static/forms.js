@@ -78,29 +78,37 @@ function fetchInTime(address, options) {
   return fetch(address, { ...options, signal: timeout.signal });
 }
 
-/** Renew the token if that is due. If the visitor must sign in instead, say so and return false. */
+/** Say below a form why it was not sent. */
+function warn(form, text) {
+  const banner = Object.assign(document.createElement("div"), { className: "banner warning not-sent" });
+  banner.setAttribute("role", "alert");
+  banner.append(Object.assign(document.createElement("p"), { textContent: text }));
+  form.append(banner);
+  banner.scrollIntoView({ block: "center" });
+  return banner;
+}
+
+/** Renew the token if that is due. If the server is unreachable or the visitor must sign in, say so and return false. */
 async function isSignedIn(form) {
   if (!form.dataset.tokenStatus) return true;
 
   const hasFiles = [...form.querySelectorAll("[type=file]")].some((input) => input.files.length);
   const address = new URL(form.dataset.tokenStatus, location.href);
   if (hasFiles) address.searchParams.set("files", "");
-  const status = await fetchInTime(address)
-    .then((response) => response.json())
-    .catch(() => null); // sending will show what is wrong
-  form.querySelector(".signed-out")?.remove();
+  const response = await fetchInTime(address).catch(() => null);
+  form.querySelector(".not-sent")?.remove();
+  if (!response) {
+    warn(form, form.dataset.offline); // the browser's error page would lose what was typed
+    return false;
+  }
+
+  const status = await response.json().catch(() => null); // sending will show what is wrong
   if (status?.is_usable !== false) return true;
 
-  const advice = Object.assign(document.createElement("p"), { textContent: form.dataset.signedOut });
   const link = Object.assign(document.createElement("a"), { href: form.dataset.signIn, target: "_blank" });
   link.textContent = form.dataset.signInLabel;
-
-  const banner = Object.assign(document.createElement("div"), { className: "banner warning signed-out" });
-  banner.setAttribute("role", "alert");
-  banner.append(advice, link);
-  form.append(banner);
+  warn(form, form.dataset.signedOut).append(link);
   link.focus();
-  banner.scrollIntoView({ block: "center" });
   return false;
 }
 
