@@ -150,6 +150,14 @@ POSTCODE_COLUMNS = ("邮编", "邮政编码", "postcode", "postal code")
 """The names of the custom columns in which a member list has the postcode."""
 
 
+_GROUPED_NUMBER: Final = re.compile(r"[+-]?[1-9][0-9]{0,2}(,[0-9]{3})+(\.[0-9]+)?")
+
+
+def without_thousands_separators(number: str) -> str:
+    """Turn 1,356.85 into 1356.85. Other commas stay, because 3,5 may mean 3.5 or two numbers."""
+    return number.replace(",", "") if _GROUPED_NUMBER.fullmatch(number) else number
+
+
 def chinese_date(day: date) -> str:
     """Write a day as official Chinese texts do: 2027年1月20日."""
     return f"{day.year}年{day.month}月{day.day}日"

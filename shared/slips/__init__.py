@@ -1,1 +1,1 @@
-"""The grammar of reply slips, which the notifications service and the portal share. It does no I/O."""
+"""The grammar of reply slips, and the names of the files in replies. No I/O."""

@@ -7,7 +7,7 @@ misread in that form is written as a JSON object instead.
 import json
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from enum import StrEnum
 
 from shared.kernel.text import clean_text, is_invisible, normal_form
@@ -33,7 +33,10 @@ class ReplySlipQuestion:
     """A question on a circular's reply slip.
 
     A ``repeated`` question is answered once per person or comment. With ``multiple``, several ``options`` can be
-    chosen.
+    chosen. ``max_answers`` limits them, or lets a file question take that many files instead of one.
+
+    The first question always needs an answer. Another does if it is ``required``, or if the first is answered with one
+    of the options in ``required_if``.
     """
 
     text: str
@@ -41,13 +44,20 @@ class ReplySlipQuestion:
     options: tuple[str, ...] = ()
     repeated: bool = False
     multiple: bool = False
+    required: bool = False
+    required_if: tuple[str, ...] = ()
+    max_answers: int | None = None
 
+
+MAX_FILES_PER_ANSWER = 10
+MAX_CHOSEN_OPTIONS = 999
+"""The highest limit that a question can set. Without a limit, all options can be chosen."""
 
 REPEAT_MARKERS = {"person": ("每人", "each person"), "comment": ("每条", "each comment")}
 """The lines that precede the repeated questions, by what the questions are repeated for."""
 
 CHOICE_SEPARATOR = "\n"
-"""Joins the chosen options into one answer, which the API has as a string. No option can contain it."""
+"""Joins the chosen options, or the ids of several files, into one answer, which the API has as a string. No option can contain it."""
 
 _KINDS = {
     **dict.fromkeys(("数字", "人数", "number"), AnswerKind.NUMBER),
@@ -97,6 +107,21 @@ _MULTIPLE = re.compile(
     r"|(?:select|choose|tick|pick) (?:one or more|several|up to (?:[2-9]|two|three|four|five))",
     re.IGNORECASE,
 )
+_COUNTS = {
+    **{str(count): count for count in range(2, MAX_CHOSEN_OPTIONS + 1)},
+    **dict(zip("二三四五六七八九十", range(2, 11), strict=True)),
+    "两": 2,
+    "two": 2,
+    "three": 3,
+    "four": 4,
+    "five": 5,
+}
+_MAXIMUM = re.compile(
+    r"(?:[最至]多可?|[限可任请]|(?=选择?1[-~～至]))选择?(?:1[-~～至])?(\d+|\w)[项个人名位家](?!月|[及或]?以上)"
+    r"|[最至]多(\d+|\w)项"
+    r"|(?:select|choose|tick|pick) (?:up to|at most) (\w+)",
+    re.IGNORECASE,
+)
 _FORBIDS_MULTIPLE = re.compile(
     r"(?:勿|禁|不准)[多复]选|[多复]选[^，,。；;）)]{0,8}(?:无效|作废|弃权)"
 )
@@ -117,6 +142,12 @@ _NOTES = (
 def allows_several(text: str) -> bool:
     """Check whether ``text`` says that several options can be chosen, as （可多选） does."""
     return _MULTIPLE.search(_FORBIDS_MULTIPLE.sub("", text)) is not None
+
+
+def stated_maximum(text: str) -> int | None:
+    """Return the most options that ``text`` allows, as 最多选2项 does, or None if it names no maximum."""
+    match = _MAXIMUM.search(normal_form("NFKC", text))
+    return _COUNTS.get("".join(match.groups("")).lower()) if match else None
 
 
 def split_lines(slip: str) -> list[str]:
@@ -291,8 +322,12 @@ def _typed_question(text: str, answer: str) -> ReplySlipQuestion | None:
 
     multiple = multiple or allows_several(text)
     options = split_options(answer, text, is_list=multiple)
-    return (
-        ReplySlipQuestion(text, AnswerKind.CHOICE, options, multiple=multiple) if options else None
+    if not options:
+        return None
+
+    maximum = stated_maximum(text) if multiple else None
+    return ReplySlipQuestion(
+        text, AnswerKind.CHOICE, options, multiple=multiple, max_answers=maximum
     )
 
 
@@ -313,49 +348,74 @@ def _from_json(line: str) -> ReplySlipQuestion | None:
         return None
 
     try:
-        fields = {"kind": "text", "options": [], "multiple": False} | json.loads(line)
+        fields = json.loads(line)
         text = fields.pop("text")
-        kind = AnswerKind(fields.pop("kind"))
+        kind = AnswerKind(fields.pop("kind", "text"))
     except ValueError, KeyError, RecursionError:
         return None
 
-    options = fields.pop("options")
-    multiple = fields.pop("multiple")
+    options = _cleaned_options(fields.pop("options", []))
+    required_if = _cleaned_options(fields.pop("required_if", []))
+    multiple = fields.pop("multiple", False)
+    required = fields.pop("required", False)
+    max_answers = fields.pop("max_answers", None)
+
     # Any field that is left over is unknown.
-    if fields or not isinstance(options, list) or not isinstance(multiple, bool):
+    if fields or options is None or required_if is None or not _cleaned_options([text]):
         return None
-    if not all(isinstance(value, str) and clean_option(value) for value in (text, *options)):
+    if not (isinstance(multiple, bool) and isinstance(required, bool)):
         return None
 
-    # JSON escapes can contain characters that the validation of the whole slip would have rejected.
-    distinct = tuple(dict.fromkeys(map(clean_option, options)))
-    is_valid = len(distinct) > 1 if kind is AnswerKind.CHOICE else not (distinct or multiple)
-    return (
-        ReplySlipQuestion(clean_question(text), kind, distinct, multiple=multiple)
-        if is_valid
-        else None
-    )
-
-
-def write_line(text: str, kind: str, options: tuple[str, ...], *, multiple: bool) -> str:
-    """Return the simplest line that ``read_line`` reads as this question, after normalizing its texts."""
     question = ReplySlipQuestion(
-        clean_question(text), AnswerKind(kind), tuple(map(clean_option, options)), multiple=multiple
+        clean_question(text),
+        kind,
+        options,
+        multiple=multiple,
+        required=required,
+        required_if=() if required else required_if,
+        max_answers=max_answers,
     )
-    text = question.text
-    options = question.options
+    is_valid = len(options) > 1 if kind is AnswerKind.CHOICE else not (options or multiple)
+    return question if is_valid and _has_valid_maximum(question) else None
 
-    if options:
-        note = "（可多选）" if multiple and not allows_several(text) else ""
-        boxed = " ".join(f"□{option}" for option in options)
-        candidates = [f"{text}：{'/'.join(options)}{note}", f"{text}：{boxed}{note}"]
+
+def _cleaned_options(values: object) -> tuple[str, ...] | None:
+    """Return the distinct texts of a JSON list, or None if it is anything else or has a blank one.
+
+    JSON escapes can contain characters that the validation of the whole slip would have rejected.
+    """
+    if isinstance(values, list) and all(isinstance(value, str) for value in values):
+        options = tuple(dict.fromkeys(map(clean_option, values)))
+        return options if all(options) else None
+    return None
+
+
+def _has_valid_maximum(question: ReplySlipQuestion) -> bool:
+    maximum = question.max_answers
+    if maximum is None:
+        return True
+    if question.kind is AnswerKind.FILE:
+        return isinstance(maximum, int) and 2 <= maximum <= MAX_FILES_PER_ANSWER
+    return question.multiple and isinstance(maximum, int) and 2 <= maximum <= MAX_CHOSEN_OPTIONS
+
+
+def write_line(question: ReplySlipQuestion) -> str:
+    """Return the simplest line that ``read_line`` reads as ``question``, which has clean texts and is not repeated."""
+    text = question.text
+    if question.options:
+        note = "（可多选）" if question.multiple and not allows_several(text) else ""
+        boxed = " ".join(f"□{option}" for option in question.options)
+        candidates = [f"{text}：{'/'.join(question.options)}{note}", f"{text}：{boxed}{note}"]
     else:
-        candidates = [text, *(f"{text}：{word}" for word in _KINDS if _KINDS[word] == kind)]
+        candidates = [
+            text,
+            *(f"{text}：{word}" for word in _KINDS if _KINDS[word] is question.kind),
+        ]
 
     for line in candidates:
         # A line that begins with a box could be joined to the line above it.
         if read_line(line) == question and not line.startswith(tuple(BOXES)):
             return line
 
-    fields = {"text": text, "kind": kind, "options": options, "multiple": multiple}
-    return json.dumps({key: value for key, value in fields.items() if value}, ensure_ascii=False)
+    fields = {key: value for key, value in asdict(question).items() if value}
+    return json.dumps(fields, ensure_ascii=False)

@@ -15,6 +15,7 @@ from services.portal.documents.office import (
     salutation,
     text_paragraphs,
 )
+from services.portal.documents.slip_rules import rules_of
 from services.portal.web.i18n import _, current_language, localized, pgettext
 from shared.kernel.letter_text import DocumentBlock, DocumentLink, Paragraph, Table, circular_text
 from shared.kernel.text import POSTCODE_COLUMNS, split_at_closing
@@ -199,9 +200,12 @@ def _question_row(question: ReplyFormQuestion) -> tuple[str, str]:
 
 
 def _label(question: ReplyFormQuestion) -> str:
-    if question.needs_hint:
-        return _("%(question)s (select all that apply)", question=question.text)
-    return question.text
+    label = question.text
+    if question.needs_hint and not question.max_answers:
+        label = _("%(question)s (select all that apply)", question=label)
+    if rules := rules_of(question):
+        label = _("%(label)s (%(name)s)", label=label, name=rules)
+    return label
 
 
 def _blank_answer(question: ReplyFormQuestion, line_length: int) -> str:

@@ -23,12 +23,13 @@ from wtforms.validators import StopValidation
 from services.portal.client.root import Client
 from services.portal.web.i18n import _
 from shared.kernel.names import normalize_pasted
+from shared.kernel.text import without_thousands_separators
 
 
 class Field(wtforms.Field):
     """Base class of the form fields. ``controller`` is the field that ``when`` names.
 
-    A ``mark`` is shown as a badge below the label.
+    A ``mark`` is shown as a badge below the label. A ``note`` follows the label in brackets, instead of “optional”.
     """
 
     kind: ClassVar[str]
@@ -47,6 +48,7 @@ class Field(wtforms.Field):
         self.when = when
         self.controller: Field | None = None
         self.mark = ""
+        self.note = ""
         self.is_omitted = False
 
     @property
@@ -251,7 +253,7 @@ class IntegerField(_ParsedField):
         return {"inputmode": "numeric"}
 
     def parse(self, text: str) -> int:
-        return int(text)
+        return int(without_thousands_separators(text))
 
     def invalid_message(self) -> str:
         return _("Enter a whole number.")

@@ -121,7 +121,8 @@ class FileField(Field):
 class UploadsField(FileField):
     """A field for files that are uploaded before the form is validated, so that they survive an error.
 
-    They are stored by the cases service, unless the view sets ``upload``.
+    They are stored by the cases service, unless the view sets ``upload``. With a ``download_path``, the form links to
+    each uploaded file below that path.
     """
 
     kind = "uploads"
@@ -132,6 +133,7 @@ class UploadsField(FileField):
         options.setdefault("multiple", True)
         super().__init__(label, hint, required=required, **options)
         self.upload: Callable[[Client, ChosenFile], Awaitable[Upload]] | None = None
+        self.download_path = ""
         self.uploaded: list[Attachment] = []
 
     def process_data(self, value: Sequence[Attachment] | None) -> None:
@@ -162,6 +164,8 @@ class UploadsField(FileField):
                     raise
                 self.reject(_upload_error(file, refusal))
             else:
+                if not self.multiple:
+                    self.uploaded = []
                 if all(attachment.id != stored.id for attachment in self.uploaded):
                     self.uploaded.append(Attachment(id=stored.id, title=file.name))
 

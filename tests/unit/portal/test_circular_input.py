@@ -60,9 +60,9 @@ async def test_pasted_names_are_not_separated_on_the_event_loop():
     assert on_event_loop.value == 0
 
 
-def question(text, kind="text", options=(), repeated=False, multiple=False):
+def question(text, kind="text", options=(), repeated=False, **rules):
     return ReplyFormQuestion(
-        text=text, kind=kind, options=list(options), repeated=repeated, multiple=multiple
+        text=text, kind=kind, options=list(options), repeated=repeated, **rules
     )
 
 
@@ -92,7 +92,8 @@ def questions(draw):
     if kind != "choice":
         return question(text, kind)
     options = st.lists(LABELS.map(clean_option).filter(bool), min_size=2, max_size=4, unique=True)
-    return question(text, kind, draw(options), multiple=draw(st.booleans()))
+    rules = draw(st.sampled_from([{}, {"multiple": True}, {"multiple": True, "max_answers": 2}]))
+    return question(text, kind, draw(options), required=draw(st.booleans()), **rules)
 
 
 @settings(max_examples=150)

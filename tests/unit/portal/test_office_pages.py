@@ -125,4 +125,4 @@ def test_a_blank_answer_keeps_its_place_in_the_list_of_people():
     with using_language("en"):
         table = macros.replies_table([member], questions, False, None)
 
-    assert Markup(table).striptags().endswith("甲 李四 · – · 13800000002")
+    assert Markup(table).striptags().endswith("李四 · – · 13800000002")

@@ -8,8 +8,10 @@ from markupsafe import Markup
 
 from services.portal.client.notifications.circulars import Preview, ReplyFormQuestion, Rewording
 from services.portal.client.notifications.notices import ReplyTotals
+from services.portal.views.circulars.corrections import MAX_CANDIDATES, _fields
 from services.portal.views.circulars.follow_up import tally_of
 from services.portal.views.circulars.reply_form import _form_class
+from services.portal.web.form_data import IndexedFormData
 from services.portal.web.i18n import using_language
 from services.portal.web.templating import environment
 from tests.support.postgres import ZONE
@@ -73,3 +75,61 @@ def test_a_decimal_question_has_an_overall_total_beside_those_of_the_options():
         "经费 (线上)": Decimal("3.75"),
         "经费 (total)": Decimal("16.25"),
     }
+
+
+def test_whole_numbers_options_and_people_have_overall_totals_too():
+    def totals(staff, profitable, *first):
+        blank = {"sum": None, "decimal_sum": None, "options": []}
+        questions = [
+            blank | {"text": "员工", "sum": staff},
+            blank | {"text": "盈利", "options": [{"option": "是", "count": profitable}]},
+        ]
+        questions[:0] = [blank | {"text": text} for text in first]
+        return {"replied": 1, "people": profitable, "files": 0, "questions": questions}
+
+    groups = [totals(100, 1) | {"option": "国有"}, totals(60, 2) | {"option": "民营"}]
+    counts = dict.fromkeys(("addressed", "outstanding", "unanswered", "answer_again"), 0)
+    replies = ReplyTotals(**totals(160, 3, "性质"), **counts, by_first_answer=groups)
+
+    with using_language("en"):
+        figures = tally_of(replies, None).figures
+
+    assert figures[-3:] == [
+        ("People listed (total)", 3),
+        ("员工 (total)", 160),
+        ("盈利: 是 (total)", 3),
+    ]
+
+
+def test_the_form_takes_a_whole_number_with_thousands_separators():
+    with using_language("en"):
+        form = _form_class(QUESTIONS)(None, IndexedFormData([("rows-0-q3", "1，200")]), "", {})
+    assert form.answers() == [{"房费": 1200}]
+
+
+@pytest.mark.parametrize(
+    ("new_text", "expected"),
+    [
+        (lambda number: f"C 行业{96 - number}", "C 行业90”"),
+        (lambda number: "x" * (number + 1), "“" + "x" * 91 + "”"),
+    ],
+    ids=["similar text", "same place"],
+)
+def test_a_long_reworded_list_offers_only_the_likely_options(new_text, expected):
+    candidates = [new_text(number) for number in range(97)]
+    rewordings = [
+        Rewording(
+            question="行业",
+            option=f"行业{number}",
+            candidates=candidates,
+            new_text=None,
+            is_decided=False,
+        )
+        for number in range(97)
+    ]
+
+    with using_language("en"):
+        offered = _fields(rewordings)["r90"].kwargs["choices"].values()
+
+    assert len(offered) == MAX_CANDIDATES + 1
+    assert any(expected in label for label in offered)

@@ -1,7 +1,8 @@
 """Rules for carrying members' answers from a circular's reply slip to that of its correction.
 
 A question or option keeps its answers if its text and kind are unchanged, wherever it has moved. A reworded one keeps
-them only if the secretary says that it means the same, because one character can change the meaning: 元 to 万元.
+them only if the secretary says that it means the same, because one character can change the meaning: 元 to 万元. Whole
+and decimal numbers count as one kind.
 """
 
 import re
@@ -9,7 +10,17 @@ from collections import Counter
 from collections.abc import Hashable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from services.notifications.circulars.domain.reply import Answers, Reply, as_typed, files_in
+from services.notifications.circulars.domain.reply import (
+    Answers,
+    Reply,
+    answer_limit,
+    as_typed,
+    exceeds_limit,
+    files_in,
+    missing_answers,
+    parse_number,
+    parts_of,
+)
 from services.notifications.circulars.errors import RewordingUnknown
 from shared.slips.lines import CHOICE_SEPARATOR, AnswerKind, ReplySlipQuestion
 
@@ -83,11 +94,26 @@ class SlipChanges:
             new.text
             for old in self._old
             if (new := self._successors.get(old.text))
-            and len(self._options[old.text]) == len(old.options)
-            and (new.multiple or not old.multiple)
-            and (new.repeated or not old.repeated)
+            and self._takes_every_answer(old, new)
+            and not self._is_newly_required(old, new)
         }
         return [question.text for question in self._new if question.text not in fitting]
+
+    def _takes_every_answer(self, old: ReplySlipQuestion, new: ReplySlipQuestion) -> bool:
+        return (
+            len(self._options[old.text]) == len(old.options)
+            and answer_limit(new) >= answer_limit(old)
+            and (new.repeated or not old.repeated)
+            and new.kind in (old.kind, AnswerKind.DECIMAL)
+        )
+
+    def _is_newly_required(self, old: ReplySlipQuestion, new: ReplySlipQuestion) -> bool:
+        if old.required or (old is self._old[0] and not old.repeated):
+            return False
+        first_options = self._options.get(self._old[0].text, {})
+        return new.required or not set(new.required_if) <= {
+            *map(first_options.get, old.required_if)
+        }
 
     def check_decisions_fit(self) -> None:
         """Raise ``RewordingUnknown`` if a decision that two texts mean the same has no effect."""
@@ -98,7 +124,7 @@ class SlipChanges:
     def carry(self, reply: Reply, *, was_incomplete: bool = False) -> CarriedReply:
         """Return a reply as it stands under the correction.
 
-        The member must answer again if the correction asks it something new, or if one of its answers does not fit.
+        The member must answer again if the correction asks it something new, or if its reply breaks a new rule.
         ``was_incomplete`` means that it had to do so already, after an earlier correction.
         """
         rows, is_whole = self._carry_answers(reply.answers)
@@ -110,14 +136,22 @@ class SlipChanges:
             self._old_columns.isdisjoint(row) for row in reply.answers
         )
         is_asked_more = any(not (question.repeated and has_empty_list) for question in self._added)
-        has_required_answer = any(self._new[0].text in row for row in rows)
+        has_first_answer = any(self._new[0].text in row for row in rows)
+        is_complete = has_first_answer and not self._newly_missing(reply.answers, rows)
 
         return CarriedReply(
             replace(reply, answers=rows, files=files_in(rows, self._new, reply.files)),
-            must_answer_again=was_incomplete
-            or is_asked_more
-            or not (is_whole and has_required_answer),
+            must_answer_again=was_incomplete or is_asked_more or not (is_whole and is_complete),
         )
+
+    def _newly_missing(self, old_rows: Answers, rows: Answers) -> set[str]:
+        """Return the required questions without an answer, except those that the office had already left empty."""
+        excused = {
+            self._successors[question.text].text
+            for _row, question in missing_answers(self._old, old_rows)
+            if question.text in self._successors
+        }
+        return {question.text for _row, question in missing_answers(self._new, rows)} - excused
 
     def _carry_answers(self, answers: Answers) -> tuple[Answers, bool]:
         """Return the rows under the new questions, and whether all answers to the remaining questions fit."""
@@ -145,15 +179,18 @@ class SlipChanges:
     def _carry_answer(
         answer: str | int, question: ReplySlipQuestion, options: Mapping[str, str]
     ) -> tuple[str | int | None, bool]:
-        """Return what remains of an answer under ``question``, and whether that is all of it."""
+        """Return what remains of an answer under ``question``, and whether all of it fits."""
+        if _family(question.kind) is AnswerKind.NUMBER:
+            number = parse_number(question.kind, str(answer))
+            return number, number is not None
         if question.kind is not AnswerKind.CHOICE:
-            return answer, True
+            return answer, not exceeds_limit(question, answer)
 
-        chosen = {options.get(option) for option in str(answer).split(CHOICE_SEPARATOR)}
+        chosen = {options.get(option) for option in parts_of(answer)}
         if len(chosen) > 1 and not question.multiple:
             return None, False
         remaining = CHOICE_SEPARATOR.join(option for option in question.options if option in chosen)
-        return remaining or None, None not in chosen
+        return remaining or None, None not in chosen and not exceeds_limit(question, remaining)
 
     def _match_questions(
         self, old: Sequence[ReplySlipQuestion], new: Sequence[ReplySlipQuestion]
@@ -168,7 +205,9 @@ class SlipChanges:
 
         added = {question.text: question for question in new_by_identity.values()}
         candidates = {
-            kind: tuple(text for text, question in added.items() if question.kind is kind)
+            kind: tuple(
+                text for text, question in added.items() if _family(question.kind) is _family(kind)
+            )
             for kind in AnswerKind
         }
         taken = set[str]()
@@ -219,6 +258,10 @@ def _key(question: str, option: str | None) -> tuple[str, str | None]:
     return as_typed(question), option and as_typed(option)
 
 
+def _family(kind: AnswerKind) -> AnswerKind:
+    return AnswerKind.NUMBER if kind is AnswerKind.DECIMAL else kind
+
+
 def _by_identity(questions: Sequence[ReplySlipQuestion]) -> dict[Hashable, ReplySlipQuestion]:
     """Index questions by what must be unchanged: the text, the kind, and the number of questions with that text.
 
@@ -228,7 +271,7 @@ def _by_identity(questions: Sequence[ReplySlipQuestion]) -> dict[Hashable, Reply
     return {
         (
             as_typed(question.text),
-            question.kind,
+            _family(question.kind),
             namesakes[_COUNTER.sub("", question.text)],
         ): question
         for question in questions

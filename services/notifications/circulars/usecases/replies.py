@@ -7,6 +7,8 @@ from datetime import datetime
 from services.notifications.circulars.domain.carried_replies import CarriedReply, SlipChanges
 from services.notifications.circulars.domain.circular import Circular
 from services.notifications.circulars.domain.reply import (
+    MAX_REPLY_FILES,
+    UNUSED_FILE_LIFETIME,
     SubmittedAnswers,
     build_reply,
     check_accepts_reply,
@@ -74,6 +76,11 @@ async def add_file(
     # The lock prevents concurrent uploads from exceeding the file limit.
     await notices.lock_reading(tx, notice_id, notice.member_id)
     files = await replies.files_of(tx, notice_id, notice.member_id)
+    if len(files) >= MAX_REPLY_FILES:
+        # Otherwise abandoned uploads would keep a member from ever sending a required file.
+        before = tx.now - UNUSED_FILE_LIFETIME
+        await replies.delete_unused_files(tx, notice_id, notice.member_id, before)
+        files = await replies.files_of(tx, notice_id, notice.member_id)
     check_can_add_file(notice.questions or (), len(files))
 
     return await REPLY_FILES.add(tx, title, upload, notice_id=notice_id, member_id=notice.member_id)

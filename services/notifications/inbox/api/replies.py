@@ -9,7 +9,6 @@ from fastapi.exceptions import RequestValidationError
 
 from services.notifications.association.domain import MAX_UPLOAD_BYTES
 from services.notifications.circulars.api import DocumentId
-from services.notifications.circulars.domain.file_names import ReplyFileNames
 from services.notifications.circulars.domain.reply import SubmittedAnswers
 from services.notifications.circulars.errors import (
     NoReplyAsked,
@@ -54,6 +53,7 @@ from shared.http.strict import SingleLine
 from shared.kernel.actor import Role, Scope
 from shared.kernel.errors import NotFound
 from shared.kernel.versions import Outdated
+from shared.slips.file_names import ReplyFileNames
 
 SECRETARY = role(Role.SECRETARY)
 UNIT_OR_SECRETARY = Access(roles=frozenset({Role.SECRETARY}), scope=Scope.CIRCULARS, former=True)
@@ -100,8 +100,8 @@ async def _validated(
     remembered=True,
 )
 async def reply_to_notice(notice_id: NoticeId, body: SendReply, ctx: CurrentContext) -> NoticeOut:
-    """Saves your unit's answers to the notice's `questions` and acknowledges the notice. Only the first question is
-    mandatory.
+    """Saves your unit's answers to the notice's `questions` and acknowledges the notice. The first question needs an
+    answer, and so do those that are `required`, or whose `required_if` has your answer to the first.
 
     The reply can be replaced until the deadline, and is accepted even after it while `is_reply_owed` is true. Only the
     unit and the secretary can read the reply.
@@ -215,26 +215,25 @@ async def read_reply_totals(notice_id: NoticeId, ctx: CurrentContext) -> ReplyTo
 async def download_reply_files(
     notice_id: NoticeId, ctx: CurrentContext, request: Request
 ) -> Response:
-    """Returns a ZIP archive of the files attached to the latest reply of each addressee. Each file name starts with the
-    member's name, as in `北京甲公司_回执.pdf`. The archive is empty if there are no files.
+    """Returns a ZIP archive of the files attached to the latest reply of each addressee. Each file name has the
+    member's name, the row of a repeated question, the question and the file's title, as in
+    `北京甲公司_第2行_照片_image.jpg`. The archive is empty if there are no files.
 
     The response is streamed and has no `Content-Length`. If a file is deleted while it is being sent, the connection is
     closed before the archive is complete. Request it again in that case.
     """
     notice = await addressees.get_issued_notice(ctx.db, notice_id, [CIRCULAR_ISSUED])
 
-    file_names = ReplyFileNames()
-    entries = [
-        ArchiveEntry(
-            file.id,
-            file_names.add(file.legal_name_zh, file.title),
-            file.size,
-            file.uploaded_at.astimezone(ctx.db.zone),
+    file_names = ReplyFileNames(notice.questions or ())
+    entries: list[ArchiveEntry] = []
+    for member in await ctx.db.rows(addressees.replies_with_files(notice.audience), id=notice_id):
+        reply = member.reply
+        titles = {file.id: file.title for file in reply.files}
+        names = file_names.add_reply(member.legal_name_zh, reply.answers, titles)
+        answered_at = reply.answered_at.astimezone(ctx.db.zone)
+        entries += (
+            ArchiveEntry(file.id, names[file.id], file.size, answered_at) for file in reply.files
         )
-        for file in await ctx.db.rows(
-            addressees.attached_reply_files(notice.audience), id=notice_id
-        )
-    ]
 
     archive_name = (
         f"{notice.number or notice.issued_at.astimezone(ctx.db.zone).date()}_回执附件.zip"
@@ -257,7 +256,8 @@ async def enter_reply(
     notice_id: NoticeId, member_id: MemberId, body: SendReply, ctx: CurrentContext
 ) -> None:
     """Records a reply that a unit gave by telephone or letter, even after the deadline. It replaces any earlier reply
-    and is visible to the unit. The notice then counts as acknowledged by the office, but not as read.
+    and is visible to the unit. The notice then counts as acknowledged by the office, but not as read. Only the first
+    question needs an answer, even if others are required.
     """
     await replies.submit_reply(
         ctx.tx,

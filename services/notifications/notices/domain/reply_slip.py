@@ -48,7 +48,12 @@ def parse_questions(
                 text = f"{parsed.text} ({counter})"
             last_counters[parsed.text] = counter
 
-            questions[text] = replace(parsed, text=text, repeated=repeated)
+            # Only an option of the first question can make a later one required.
+            first = next(iter(questions.values()), None)
+            required_if = tuple(
+                option for option in parsed.required_if if first and option in first.options
+            )
+            questions[text] = replace(parsed, text=text, repeated=repeated, required_if=required_if)
         elif parsed:  # a heading such as "each person"
             repeated = True
 

@@ -5,11 +5,15 @@ from datetime import date, datetime, time
 from typing import Literal
 from zoneinfo import ZoneInfo
 
+from pydantic import TypeAdapter
+
 from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.lookups import MemberName
 from services.portal.client.models import Input, Items, Listing, Model, NextNumber, Record, Text
 from shared.http.lists.paging import MAX_PAGE_SIZE
-from shared.slips.lines import CHOICE_SEPARATOR, allows_several
+from shared.slips.lines import CHOICE_SEPARATOR, ReplySlipQuestion, allows_several
+
+_SLIP_QUESTION = TypeAdapter(ReplySlipQuestion)
 
 
 class CircularRecipients(Model):
@@ -50,16 +54,19 @@ class Deadline(Model):
 
 
 class ReplyFormQuestion(Model):
-    """A question on a reply form.
-
-    A ``repeated`` one is answered once per person or comment. With ``multiple``, several options can be chosen.
-    """
+    """A question on a reply form. ``ReplySlipQuestion`` explains its fields."""
 
     text: str
     kind: str
     options: list[str]
     repeated: bool
     multiple: bool = False
+    required: bool = False
+    required_if: list[str] = []
+    max_answers: int | None = None
+
+    def as_slip_question(self) -> ReplySlipQuestion:
+        return _SLIP_QUESTION.validate_python(self.model_dump())
 
     @property
     def needs_hint(self) -> bool:
@@ -67,7 +74,7 @@ class ReplyFormQuestion(Model):
         return self.multiple and not allows_several(self.text)
 
     def chosen_in(self, answer: str | int) -> list[str]:
-        """Return the options in an answer to a choice."""
+        """Return the options in an answer to a choice, or the ids of its files."""
         return str(answer).split(CHOICE_SEPARATOR)
 
 

@@ -11,6 +11,7 @@ from services.portal.client.notifications.circulars import Circular, Preview
 from services.portal.client.notifications.inbox import Message
 from services.portal.client.notifications.notices import CIRCULAR_ISSUED
 from services.portal.client.root import Client
+from services.portal.documents.slip_rules import rules_of
 from services.portal.views.circulars.corrections import read_due_date
 from services.portal.views.circulars.drafting import back_to, render_file_form
 from services.portal.views.circulars.follow_up import PAGE_SIZE, read_follow_up
@@ -211,7 +212,11 @@ async def circular_page(
     if circular.status != "issued":
         is_copy = circular.corrects and circular.version == 1
         return await page.render(
-            "circulars/draft.html", stages=_stages_of(circular), is_copy=is_copy, **context
+            "circulars/draft.html",
+            stages=_stages_of(circular),
+            is_copy=is_copy,
+            rules_of=rules_of,
+            **context,
         )
 
     notice, *_others = (await page.api.notices.listing(about_id=id, kind=CIRCULAR_ISSUED)).items

@@ -23,6 +23,7 @@ from services.portal.views.circulars.slip_text import (
 from services.portal.web.fields import (
     CheckboxesField,
     DateField,
+    IntegerField,
     Option,
     RadioField,
     SelectField,
@@ -33,7 +34,14 @@ from services.portal.web.file_fields import FileField
 from services.portal.web.forms import FieldGroup, Form, RowsField
 from services.portal.web.i18n import _, _l, _lp
 from shared.http.strict import PROSE_LENGTH
-from shared.slips.lines import allows_several, clean_option, clean_question
+from shared.slips.lines import (
+    MAX_CHOSEN_OPTIONS,
+    MAX_FILES_PER_ANSWER,
+    allows_several,
+    clean_option,
+    clean_question,
+    stated_maximum,
+)
 
 MAX_QUESTIONS = PROSE_LENGTH // 2
 """The API limits only the length of a reply slip, in which a question needs one character and a line break."""
@@ -61,6 +69,12 @@ ANSWER_TYPES = {
     "number": _lp("answer type", "Whole number"),
     "decimal": _lp("answer type", "Decimal or negative number"),
     "file": _lp("answer type", "File upload"),
+    "files": _lp("answer type", "Several files or photos"),
+}
+REQUIREMENTS = {
+    "no": _lp("required", "No"),
+    "always": _lp("required", "Always"),
+    "if": _lp("required", "With certain answers to the first question"),
 }
 
 
@@ -72,6 +86,21 @@ class QuestionRow(FieldGroup):
     text = TextField(_lp("reply", "Question"))
     answer = SelectField(_l("Type of answer"), choices=ANSWER_TYPES, default="text")
     choices = TextAreaField(_lp("reply", "Options"), _l("One per line."), rows=3)
+    maximum = IntegerField(
+        _l("At most this many"),
+        _l(
+            "Leave blank for 10 files, or for any number of options unless the question states a maximum."
+        ),
+        required=False,
+    )
+    requirement = SelectField(
+        _l("Is an answer required?"), choices=REQUIREMENTS, default="no", required=False
+    )
+    required_if = TextAreaField(
+        _l("Required if the first answer is"),
+        _l("One option of the first question per line."),
+        rows=2,
+    )
 
     @property
     def is_choice(self) -> bool:
@@ -79,6 +108,8 @@ class QuestionRow(FieldGroup):
 
     def validate(self, extra_validators: Any = None) -> bool:
         self.choices.is_omitted = not self.is_choice
+        self.maximum.is_omitted = self.answer.value not in ("multiple", "files")
+        self.required_if.is_omitted = self.requirement.value != "if"
         return super().validate(extra_validators)
 
     def validate_text(self, field: TextField) -> None:
@@ -89,38 +120,71 @@ class QuestionRow(FieldGroup):
         if len(options_in(field.value)) < 2:
             raise ValidationError(_("Enter at least two options."))
 
+    def validate_maximum(self, field: IntegerField) -> None:
+        highest = MAX_CHOSEN_OPTIONS if self.is_choice else MAX_FILES_PER_ANSWER
+        if not 2 <= field.value <= highest:
+            raise ValidationError(_("Enter a number from 2 to %(highest)d.", highest=highest))
+
     def question(self, *, repeated: bool) -> ReplyFormQuestion:
+        """Return the question of a row that has been validated."""
+        answer = self.answer.value
         return ReplyFormQuestion(
             text=clean_question(self.text.value),
-            kind="choice" if self.is_choice else self.answer.value,
+            kind={"multiple": "choice", "files": "file"}.get(answer, answer),
             options=options_in(self.choices.value) if self.is_choice else [],
             repeated=repeated,
-            multiple=self.answer.value == "multiple",
+            multiple=answer == "multiple",
+            required=self.requirement.value == "always",
+            required_if=[*map(clean_option, self.required_if.lines)],
+            max_answers=self.maximum.optional
+            or (MAX_FILES_PER_ANSWER if answer == "files" else None),
         )
 
 
 def _as_entered(saved: ReplyFormQuestion) -> ReplyFormQuestion:
     """Return a saved question as the builder reads it back if nobody edits it."""
     options = [clean_option(option) for option in saved.options]
-    return saved.model_copy(update={"text": clean_question(saved.text), "options": options})
+    return saved.model_copy(
+        update={
+            "text": clean_question(saved.text),
+            "options": options,
+            "max_answers": _unstated_maximum(saved),
+        }
+    )
+
+
+def _unstated_maximum(question: ReplyFormQuestion) -> int | None:
+    """Return the maximum for the builder's field. One that the text states is left out, so that it follows the text."""
+    is_stated = question.multiple and question.max_answers == stated_maximum(question.text)
+    return None if is_stated else question.max_answers
 
 
 def _as_worded(question: ReplyFormQuestion) -> ReplyFormQuestion:
-    """Return the question with several options allowed if its text says （可多选）, whichever type was selected."""
-    is_promised = question.kind == "choice" and allows_several(question.text)
-    return question.model_copy(update={"multiple": question.multiple or is_promised})
+    """Return the question with what its text promises, such as （可多选） or 最多选2项, whichever type was selected."""
+    if not (question.multiple or (question.kind == "choice" and allows_several(question.text))):
+        return question
+    maximum = question.max_answers or stated_maximum(question.text)
+    return question.model_copy(update={"multiple": True, "max_answers": maximum})
 
 
-def _rows_of(questions: Sequence[ReplyFormQuestion], *, repeated: bool) -> list[dict[str, str]]:
-    return [
-        {
-            "text": question.text,
-            "answer": "multiple" if question.multiple else question.kind,
-            "choices": "\n".join(question.options),
-        }
-        for question in questions
-        if question.repeated == repeated
-    ]
+def _rows_of(questions: Sequence[ReplyFormQuestion], *, repeated: bool) -> list[dict[str, Any]]:
+    return [_row_of(question) for question in questions if question.repeated == repeated]
+
+
+def _row_of(question: ReplyFormQuestion) -> dict[str, Any]:
+    answer = question.kind
+    if question.multiple or question.max_answers:
+        answer = "multiple" if question.multiple else "files"
+
+    requirement = "always" if question.required else "no"
+    return {
+        "text": question.text,
+        "answer": answer,
+        "choices": "\n".join(question.options),
+        "maximum": _unstated_maximum(question),
+        "requirement": "if" if question.required_if else requirement,
+        "required_if": "\n".join(question.required_if),
+    }
 
 
 class DraftForm(Form):
@@ -205,7 +269,21 @@ class DraftForm(Form):
 
         if self.response.value != "reply":
             self.omit(self.questions, self.repeated)
-        return super().validate(extra_validators)
+        return super().validate(extra_validators) and self._validate_conditions()
+
+    def _validate_conditions(self) -> bool:
+        """Check that questions are made required only by options of the first question."""
+        rows = [*self.questions.rows, *self.repeated.rows]
+        options = rows[0].question(repeated=False).options if rows else []
+        for row in rows:
+            conditions = row.question(repeated=False).required_if
+            if conditions and row is rows[0]:
+                row.required_if.add_error(_("The first question is always required."))
+            elif unknown := [answer for answer in conditions if answer not in options]:
+                row.required_if.add_error(
+                    _("The first question has no option “%(option)s”.", option=unknown[0])
+                )
+        return not any(row.required_if.errors for row in rows)
 
     def validate_response(self, field: RadioField) -> None:
         if field.value == "reply" and not (self.questions.rows or self.repeated.rows):

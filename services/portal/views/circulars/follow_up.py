@@ -129,8 +129,8 @@ async def contacts_of(page: Page, record: Receipts) -> dict[str, PhoneContact]:
 def tally_of(totals: ReplyTotals, slip: str | None) -> ReplyTally:
     """Return the totals of a circular's replies, each with a label.
 
-    If the first question is a choice, the rest is counted for each option: a member that declines may leave names.
-    A decimal question asks for an amount rather than for people, so it has an overall total too.
+    If the first question is a choice, the rest is counted for each option, and then overall: a member that declines may
+    leave names.
     """
     rows_label = _("People listed") if repeated_for(slip) == "person" else _("Comments listed")
     if not totals.by_first_answer:
@@ -142,10 +142,10 @@ def tally_of(totals: ReplyTotals, slip: str | None) -> ReplyTally:
             for group in totals.by_first_answer
             for label, count in _figures(group, rows_label)
         ]
+        others = totals.model_copy(update={"questions": totals.questions[1:]})
         figures += [
-            (_("%(figure)s (total)", figure=question.text), Decimal(question.decimal_sum))
-            for question in totals.questions
-            if question.decimal_sum is not None
+            (_("%(figure)s (total)", figure=label), count)
+            for label, count in _figures(others, rows_label, with_zero_sums=True)
         ]
 
     return ReplyTally(
@@ -159,12 +159,15 @@ def tally_of(totals: ReplyTotals, slip: str | None) -> ReplyTally:
     )
 
 
-def _figures(totals: Totals, rows_label: str) -> Iterator[tuple[str, int | Decimal]]:
+def _figures(
+    totals: Totals, rows_label: str, *, with_zero_sums: bool = False
+) -> Iterator[tuple[str, int | Decimal]]:
     """Yield the totals that are not zero. ``rows_label`` is the label for the number of people or comments."""
     if totals.people:
         yield rows_label, totals.people
     for question in totals.questions:
-        if total := question.sum or Decimal(question.decimal_sum or 0):
+        total = question.sum if question.decimal_sum is None else Decimal(question.decimal_sum)
+        if total is not None and (total or with_zero_sums):
             yield question.text, total
         for choice in question.options:
             if choice.count:

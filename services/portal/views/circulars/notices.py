@@ -11,7 +11,12 @@ from fastapi.responses import StreamingResponse
 from starlette.types import Receive, Scope, Send
 
 from services.portal.api import Refused
-from services.portal.client.notifications.notices import CIRCULAR_ISSUED, MemberReply, Replies
+from services.portal.client.notifications.notices import (
+    CIRCULAR_ISSUED,
+    MemberReply,
+    Receipts,
+    Replies,
+)
 from services.portal.views.circulars.follow_up import TO_CALL, contacts_of, read_follow_up, tally_of
 from services.portal.views.circulars.forwarding import passed_on_until, with_originals
 from services.portal.views.circulars.reply_form import reply_form
@@ -31,11 +36,13 @@ MAX_PRINTED_COLUMNS = 5
 MAX_PRINTED_CELL = 60
 """With more columns of answers, or more characters in a question or answer, each reply is printed as a block."""
 
+MAX_TITLE_IN_FILE_NAME = 60
+
 ENTER_REPLY = ActionTexts(
     _l("Enter a reply"),
     _l(
         "For a member that replied by phone or letter, also after the deadline. It replaces any earlier "
-        "reply, and the member can see it. To correct it, enter it again."
+        "reply, and the member can see it. Only the first answer is needed. To correct it, enter it again."
     ),
     _l("The reply has been saved."),
     button=_l("Save the reply"),
@@ -177,7 +184,8 @@ def _fits_a_table(replies: Replies) -> bool:
 
     rows = [row for member in replies.items if member.reply for row in member.reply.answers]
     texts = [question.text for question in replies.questions]
-    texts += [str(answer) for row in rows for answer in row.values()]
+    file_questions = {question.text for question in replies.questions if question.kind == "file"}
+    texts += [str(row[text]) for row in rows for text in row.keys() - file_questions]
 
     return columns <= MAX_PRINTED_COLUMNS and all(len(text) <= MAX_PRINTED_CELL for text in texts)
 
@@ -198,8 +206,13 @@ async def download_replies(page: CurrentPage, id: str) -> Response:
     content = await asyncio.to_thread(
         replies_workbook, notice.questions, notice.items, page.site.zone
     )
-    name = " ".join(filter(None, [pgettext("reply sheet", "Reply slip"), notice.number]))
-    return page.download(content, f"{name}.xlsx", XLSX)
+    name = _workbook_name(pgettext("reply sheet", "Reply slip"), notice)
+    return page.download(content, name, XLSX)
+
+
+def _workbook_name(label: str, notice: Replies | Receipts) -> str:
+    title = localized(notice.title)[:MAX_TITLE_IN_FILE_NAME]
+    return " ".join(filter(None, [label, notice.number, title])) + ".xlsx"
 
 
 @router.get("/{id}/outstanding.xlsx")
@@ -231,8 +244,7 @@ async def download_outstanding(
     title = (
         pgettext("circular", "Not replied") if status == "unanswered" else _("Must answer again")
     )
-    name = " ".join(filter(None, [title, record.number]))
-    return page.download(content, f"{name}.xlsx", XLSX)
+    return page.download(content, _workbook_name(title, record), XLSX)
 
 
 @router.get("/{id}/reply-files.zip")
@@ -250,6 +262,7 @@ async def enter_reply(page: CurrentPage, id: str, member_id: str) -> Response:
         member.reply,
         lambda api, title, content: api.notices.upload(id, member_id, title, content),
         must_answer_again=member.must_answer_again,
+        by_office=True,
     )
 
     if await form.is_valid():

@@ -9,6 +9,7 @@ from services.portal.client.lookups import Upload
 from services.portal.client.notifications.circulars import ReplyFormQuestion
 from services.portal.client.notifications.notices import Answers, Reply
 from services.portal.client.root import Client
+from services.portal.documents.slip_rules import limit_of, requirement_of
 from services.portal.web.fields import (
     CheckboxesField,
     Field,
@@ -24,6 +25,7 @@ from services.portal.web.forms import FieldGroup, Form, RowsField
 from services.portal.web.i18n import _
 from services.portal.web.page import Page
 from shared.http.strict import LINE_LENGTH
+from shared.slips.lines import CHOICE_SEPARATOR
 
 MAX_ROWS = 200
 """The most that the API accepts."""
@@ -50,6 +52,11 @@ class ReplyForm(Form):
         add_button = str(formdata.get("add")) if formdata else ""
         self.rows.add_blank_rows({"1": 1, "10": 10}.get(add_button, 0))
 
+        for row in (self, *self.rows.all_rows):
+            for question, field in self._fields_in(row):
+                is_first = question is self.questions[0]
+                field.note = _("required") if is_first else requirement_of(question)
+
     def answers(self) -> Answers:
         """Return the answers row by row. The first row also holds the answers to the questions that are asked once."""
         first, *others = [self._answers_in(row) for row in self.rows.rows] or [{}]
@@ -57,7 +64,7 @@ class ReplyForm(Form):
 
     def _answers_in(self, row: FieldGroup) -> dict[str, str | int | list[str]]:
         return {
-            question.text: field.attachments[-1].id
+            question.text: CHOICE_SEPARATOR.join(file.id for file in field.attachments)
             if isinstance(field, UploadsField)
             else field.data
             for question, field in self._fields_in(row)
@@ -97,9 +104,14 @@ async def reply_form(
     upload: Uploader,
     *,
     must_answer_again: bool,
+    by_office: bool = False,
 ) -> ReplyForm:
-    """Create the form for these questions, filled in with an earlier ``reply``."""
-    form = await page.form(_form_class(questions), **_initial_values(questions, reply))
+    """Create the form for these questions, filled in with an earlier ``reply``.
+
+    A form that is filled in ``by_office`` needs only the first answer.
+    """
+    form_class = _form_class(questions, by_office=by_office)
+    form = await page.form(form_class, **_initial_values(questions, reply))
     if reply and must_answer_again:
         form.mark_blanks()
 
@@ -109,13 +121,21 @@ async def reply_form(
     for field in form.walk():
         if isinstance(field, UploadsField):
             field.upload = store
+            field.download_path = "/files/inbox/reply-files"
     return form
 
 
-def _form_class(questions: Sequence[ReplyFormQuestion]) -> type[ReplyForm]:
+def _form_class(
+    questions: Sequence[ReplyFormQuestion], *, by_office: bool = False
+) -> type[ReplyForm]:
     """Build a form class with a field for each question. Repeated questions go into its rows."""
-    once = _question_fields(questions, repeated=False)
-    repeated = _question_fields(questions, repeated=True)
+    once: dict[str, Field] = {}
+    repeated: dict[str, Field] = {}
+    for number, question in enumerate(questions):
+        # The API checks the rules that depend on other answers or rows.
+        required = not question.repeated and (number == 0 or (question.required and not by_office))
+        fields = repeated if question.repeated else once
+        fields[f"q{number}"] = _field(question, required=required)
 
     row = type("AnswerRow", (FieldGroup,), repeated)
     rows: RowsField[FieldGroup] = RowsField(
@@ -124,26 +144,14 @@ def _form_class(questions: Sequence[ReplyFormQuestion]) -> type[ReplyForm]:
     return type("Reply", (ReplyForm,), {**once, "rows": rows, "questions": questions})
 
 
-def _question_fields(questions: Sequence[ReplyFormQuestion], *, repeated: bool) -> dict[str, Field]:
-    return {
-        f"q{number}": _field(question, is_first=number == 0)
-        for number, question in enumerate(questions)
-        if question.repeated == repeated
-    }
-
-
-def _field(question: ReplyFormQuestion, is_first: bool) -> Field:
-    """Create the field that answers a question.
-
-    Only the first question is required. Optional choices are lists, because a radio button cannot be cleared.
-    """
+def _field(question: ReplyFormQuestion, *, required: bool) -> Field:
+    """Create the field that answers a question. Optional choices are lists, because a radio button cannot be cleared."""
     label = question.text
-    # A ``repeated`` question is answered once per row, such as for each attendee.
-    required = is_first and not question.repeated
-
     match question.kind:
         case "choice" if question.multiple:
             hint = _("Select all that apply.") if question.needs_hint else ""
+            if question.max_answers:
+                hint = limit_of(question).capitalize()
             choices = {option: option for option in question.options}
             return CheckboxesField(label, hint, required=required, choices=choices)
         case "choice":
@@ -156,11 +164,21 @@ def _field(question: ReplyFormQuestion, is_first: bool) -> Field:
         case "decimal":
             return TextField(label, _("Decimals and a minus sign are allowed."), required=required)
         case "file":
-            hint = _(
-                "One file only, such as a photo or scan. Put several photos into one document. A new file replaces the earlier one."
-            )
-            return UploadsField(label, hint, required=required, multiple=False)
+            multiple = bool(question.max_answers)
+            return UploadsField(label, _file_hint(question), required=required, multiple=multiple)
     return TextAreaField(label, required=required, rows=1 if question.repeated else 2)
+
+
+def _file_hint(question: ReplyFormQuestion) -> str:
+    if question.max_answers:
+        return _(
+            "Up to %(count)d files. You can add photos one after another; large ones are made smaller. "
+            "Untick an earlier file to remove it.",
+            count=question.max_answers,
+        )
+    return _(
+        "One file only, such as a photo or scan. Put several photos into one document. A new file replaces the earlier one."
+    )
 
 
 def _initial_values(questions: Sequence[ReplyFormQuestion], reply: Reply | None) -> dict[str, Any]:
@@ -168,13 +186,11 @@ def _initial_values(questions: Sequence[ReplyFormQuestion], reply: Reply | None)
     if not reply:
         return {}
 
-    files: dict[object, Any] = {
-        file.id: [Attachment(id=file.id, title=file.title)] for file in reply.files
-    }
+    files = {file.id: Attachment(id=file.id, title=file.title) for file in reply.files}
 
     def field_value(question: ReplyFormQuestion, answer: str | int) -> Any:
         if question.kind == "file":
-            return files.get(answer)
+            return [files[file_id] for file_id in question.chosen_in(answer)]
         return question.chosen_in(answer) if question.multiple else answer
 
     def row_values(row: Mapping[str, str | int], *, repeated: bool) -> dict[str, Any]:

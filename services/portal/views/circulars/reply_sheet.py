@@ -8,24 +8,32 @@ from services.portal.client.notifications.circulars import ReplyFormQuestion
 from services.portal.client.notifications.notices import MemberReply
 from services.portal.web.i18n import _, pgettext
 from shared.http.responses.spreadsheet import as_xlsx
+from shared.slips.file_names import ReplyFileNames
 
 
 def replies_workbook(
     questions: Sequence[ReplyFormQuestion], members: Sequence[MemberReply], zone: ZoneInfo
 ) -> bytes:
-    """Write a row for each person or comment, and one for each member that has not replied."""
+    """Write a row for each person or comment, and one for each member that has not replied.
+
+    Files have the names that they have in the ZIP archive.
+    """
     headings = [
         pgettext("reply sheet", "Unit"),
         *(question.text for question in questions),
         pgettext("reply sheet", "Replied"),
         pgettext("reply sheet", "Status"),
     ]
-    rows = (row for member in members for row in _rows(questions, member, zone))
+    file_names = ReplyFileNames([question.as_slip_question() for question in questions])
+    rows = (row for member in members for row in _rows(questions, member, zone, file_names))
     return as_xlsx(headings, rows, wide=1)
 
 
 def _rows(
-    questions: Sequence[ReplyFormQuestion], member: MemberReply, zone: ZoneInfo
+    questions: Sequence[ReplyFormQuestion],
+    member: MemberReply,
+    zone: ZoneInfo,
+    file_names: ReplyFileNames,
 ) -> Iterator[list[object]]:
     """Yield a row for each row of a member's reply, or a single row without answers if it has not replied."""
     reply = member.reply
@@ -34,7 +42,8 @@ def _rows(
         yield [member.legal_name_zh, *(None for _question in questions), None, status]
         return
 
-    file_titles: dict[object, str] = {file.id: file.title for file in reply.files}
+    titles = {file.id: file.title for file in reply.files}
+    names = file_names.add_reply(member.legal_name_zh or "", reply.answers, titles)
     # A leading choice is repeated in each row, so that the people who attend can be filtered.
     leading = [
         question.text for question in questions[:1] if question.options and not question.repeated
@@ -43,18 +52,20 @@ def _rows(
 
     for row in reply.answers:
         answers = {text: reply.answers[0].get(text) for text in leading} | row
-        cells = (_cell(question, answers.get(question.text), file_titles) for question in questions)
+        cells = (_cell(question, answers.get(question.text), names) for question in questions)
         yield [member.legal_name_zh, *cells, answered_at, status]
 
 
 def _cell(
-    question: ReplyFormQuestion, answer: str | int | None, file_titles: Mapping[object, str]
+    question: ReplyFormQuestion, answer: str | int | None, file_names: Mapping[str, str]
 ) -> object:
-    if question.options and answer is not None:
+    if answer is None:
+        return None
+    if question.options:
         return _("; ").join(question.chosen_in(answer))
-    if question.kind == "decimal" and answer is not None:
-        return Decimal(answer)
-    return file_titles.get(answer, answer)
+    if question.kind == "file":
+        return _("; ").join(file_names[file_id] for file_id in question.chosen_in(answer))
+    return Decimal(answer) if question.kind == "decimal" else answer
 
 
 def _status(member: MemberReply) -> str:

@@ -1,6 +1,7 @@
 """Writes the questions of a reply form in the API's text format: one per line, with its type after a colon."""
 
 from collections.abc import Sequence
+from dataclasses import replace
 
 from services.portal.client.notifications.circulars import ReplyFormQuestion
 from services.portal.web.i18n import _, pgettext
@@ -28,9 +29,7 @@ def _force_reparsing(text: str, corrected: str | None) -> str:
 
 
 def _line(question: ReplyFormQuestion) -> str:
-    return write_line(
-        question.text, question.kind, tuple(question.options), multiple=question.multiple
-    )
+    return write_line(replace(question.as_slip_question(), repeated=False))
 
 
 def repeated_for(slip: str | None) -> str:

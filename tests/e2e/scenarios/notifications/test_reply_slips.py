@@ -236,11 +236,12 @@ async def test_the_workbook_lists_each_person_and_marks_former_and_silent_member
 
         sheet = load_workbook(BytesIO(await office.download(f"/zh{page}.xlsx"))).worksheets[0]
 
+        (former,) = (row[0] for row in sheet.values if row[7] == "已不是成员")
         assert {(*row[1:6], row[7] or None) for row in sheet.values} == {
             ("是否参加", "大人/小孩", "盖章件", "姓名", "手机", "状态"),
             ("参加", 2, None, "=甲", "0138", None),
             ("参加", None, None, "乙", None, None),
-            ("参加", None, "a.pdf", None, None, "已不是成员"),
+            ("参加", None, f"{former}_盖章件_a.pdf", None, None, "已不是成员"),
             (None, None, None, None, None, "未填写"),
         }
         assert (sheet["A1"].value, sheet["G1"].value) == ("单位", "填写时间")
@@ -385,7 +386,7 @@ async def test_all_reply_files_download_at_once_named_after_their_members(suite:
         assert download.headers["content-disposition"].endswith(".zip")
         with ZipFile(BytesIO(download.content)) as files:
             assert {name: files.read(name) for name in files.namelist()} == {
-                f"{row['legal_name_zh']}_回执.pdf": PDF for row in await slip.table()
+                f"{row['legal_name_zh']}_盖章件_回执.pdf": PDF for row in await slip.table()
             }
 
 

@@ -76,9 +76,9 @@ async def assert_each_file_has_a_safe_and_unique_name_after_its_member(
     replies = await form.office.secretary.list_all(f"{form.path}/replies")
     names = {one["member_id"]: one["legal_name_zh"] for one in replies}
     assert contents(answer.content) == {
-        f"{names[first]}_回执.pdf": LARGE,
-        f"{names[first]}_回执 (2).pdf": b"same name",
-        f"{names[second]}_回执.pdf": b"path",
+        f"{names[first]}_第1行_照片_回执.pdf": LARGE,
+        f"{names[first]}_第2行_照片_回执.pdf": b"same name",
+        f"{names[second]}_第1行_照片_回执.pdf": b"path",
     }
 
 

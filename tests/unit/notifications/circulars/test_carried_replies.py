@@ -67,7 +67,51 @@ def test_a_blank_question_that_becomes_the_first_must_be_answered():
 
 
 def test_a_question_of_another_kind_is_asked_again():
-    assert carry("收入：数字", "收入：小数", [{"收入": 357}]) == (None, True)
+    assert carry("收入", "收入：小数", [{"收入": "357"}]) == (None, True)
+
+
+def test_a_whole_number_stays_the_answer_to_a_decimal_question():
+    assert carry("收入：数字", "收入：小数", [{"收入": 357}]) == ([{"收入": "357"}], False)
+
+
+@pytest.mark.parametrize(
+    ("answer", "expected"), [("357", ([{"收入": 357}], False)), ("356.8", (None, True))]
+)
+def test_a_decimal_stays_only_if_it_is_a_whole_number(answer, expected):
+    assert carry("收入：小数", "收入：数字", [{"收入": answer}]) == expected
+
+
+OPTIONAL_FILE = "来否：来/不来\n盖章件：文件"
+REQUIRED_FILE = '来否：来/不来\n{"text": "盖章件", "kind": "file", "required_if": ["来"]}'
+
+
+@pytest.mark.parametrize(("answer", "must_answer_again"), [("来", True), ("不来", False)])
+def test_a_reply_that_lacks_a_newly_required_answer_is_kept_and_asked_again(
+    answer, must_answer_again
+):
+    answers = [{"来否": answer}]
+    assert carry(OPTIONAL_FILE, REQUIRED_FILE, answers) == (answers, must_answer_again)
+
+
+def test_an_answer_that_the_office_left_empty_is_not_asked_again_under_the_same_rule():
+    assert carry(REQUIRED_FILE, REQUIRED_FILE, [{"来否": "来"}]) == ([{"来否": "来"}], False)
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        (
+            "问：甲/乙/丙（可多选）",
+            '{"text": "问", "kind": "choice", "options": ["甲", "乙", "丙"], "multiple": true, "max_answers": 2}',
+        ),
+        ('{"text": "问", "kind": "file", "max_answers": 3}', "问：文件"),
+    ],
+    ids=["options", "files"],
+)
+def test_an_answer_above_a_new_limit_is_kept_and_asked_again(old, new):
+    answers = [{"问": "甲\n乙\n丙"}]
+    assert carry(old, new, answers) == (answers, True)
+    assert changes(old, new).asked_again == ["问"]
 
 
 def test_only_members_that_chose_a_reworded_option_are_asked_again():
@@ -124,12 +168,25 @@ def test_a_second_correction_does_not_excuse_a_member_from_answering_again():
     [
         ("单位\n职物\n电话", "职务\n单位", []),
         ("单位\n元：小数", "单位\n万元：小数\n住宿", ["万元", "住宿"]),
-        ("收入：数字", "收入：小数", ["收入"]),
+        ("收入：小数", "收入：数字", ["收入"]),
+        ("收入：数字", "收入：小数", []),
+        (OPTIONAL_FILE, REQUIRED_FILE, ["盖章件"]),
+        (REQUIRED_FILE, REQUIRED_FILE, []),
         ("论坛：甲/乙/丙", "论坛：甲/乙", ["论坛"]),
         ("论坛：甲/乙（可多选）", "论坛：甲/乙", ["论坛"]),
         ("单位\n每人\n电话", "单位\n电话", ["电话"]),
     ],
-    ids=["same meaning", "reworded and added", "kind", "removed option", "single", "asked once"],
+    ids=[
+        "same meaning",
+        "reworded and added",
+        "narrower kind",
+        "wider kind",
+        "new rule",
+        "same rule",
+        "removed option",
+        "single",
+        "asked once",
+    ],
 )
 def test_the_questions_that_are_asked_again_are_named(old, new, expected):
     assert changes(old, new, Rewording("职物", None, "职务")).asked_again == expected

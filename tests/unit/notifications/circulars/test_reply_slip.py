@@ -117,6 +117,7 @@ PROFIT = parse_questions("利润：小数")
         (-35, "-35"),
         ("－３５．５０", "-35.50"),
         ("+007", "7"),
+        ("-1,356.85", "-1356.85"),
         ("-0.0", "0.0"),
         ("999999999999999", "999999999999999"),
         ("99999999999.9999", "99999999999.9999"),
@@ -128,7 +129,8 @@ def test_a_decimal_is_stored_as_a_plain_string(given, stored):
 
 
 @pytest.mark.parametrize(
-    "given", ["1.23456", "1" * 16, "1234567890123.456", "1e3", "NaN", "3,5", "5万", "-"]
+    "given",
+    ["1.23456", "1" * 16, "1234567890123.456", "1e3", "NaN", "3,5", "0,125", "1,2345", "5万", "-"],
 )
 def test_a_decimal_has_only_up_to_15_digits_and_4_places(given):
     with pytest.raises(ReplyIncorrect) as refused:
@@ -143,3 +145,90 @@ def test_only_the_unchanged_text_of_a_corrected_circular_keeps_its_questions():
     assert parse_questions("日期：3/15、3/16", issued) == issued.questions
     assert parse_questions("日期：3/15、3/17", issued)[0].options == ("3/15", "3/17")
     assert parse_questions(None, issued) is None
+
+
+@pytest.mark.parametrize("given", ["1,200", "１，２００"])
+def test_a_whole_number_can_have_thousands_separators(given):
+    reply = build_reply(QUESTIONS, [{"来否": "来", "人数": given}], [], NOW, by_office=False)
+    assert reply.answers[0]["人数"] == 1200
+
+
+RULES = parse_questions(
+    """进度：已完成/未完成
+    {"text": "联系人", "required": true}
+    {"text": "盖章件", "kind": "file", "required_if": ["已完成"], "max_answers": 2}
+    候选人（最多选2项）：甲/乙/丙
+    每人
+    {"text": "姓名", "required_if": ["已完成"]}
+    职务"""
+)
+UNFINISHED = {"进度": "未完成", "联系人": "王敏"}
+FINISHED = {"进度": "已完成", "联系人": "王敏", "盖章件": "doc_1"}
+PAGES = [*FILES, ReplyFile("doc_3", "回执.pdf", 1, "a" * 64)]
+
+
+def errors_of(given, *, by_office=False):
+    try:
+        build_reply(RULES, given, PAGES, NOW, by_office=by_office)
+    except ReplyIncorrect as refused:
+        return [(error["pointer"], error["code"]) for error in refused.errors]
+    return []
+
+
+@pytest.mark.parametrize(
+    ("given", "missing"),
+    [
+        ([UNFINISHED], []),
+        ([{"进度": "未完成"}], ["0/联系人"]),
+        ([UNFINISHED | {"进度": "已完成", "姓名": "李强"}], ["0/盖章件"]),
+        ([FINISHED], ["0/姓名"]),
+        ([FINISHED, {}, {"姓名": "李强"}], []),
+        ([FINISHED | {"姓名": "李强"}, {"职务": "法务"}], ["1/姓名"]),
+    ],
+    ids=["not triggered", "always", "triggered", "no row", "blank rows", "incomplete row"],
+)
+def test_a_member_must_give_the_required_answers(given, missing):
+    assert errors_of(given) == [(f"/answers/{place}", "answer_missing") for place in missing]
+
+
+def test_the_office_may_leave_required_answers_empty():
+    assert errors_of([{"进度": "已完成"}], by_office=True) == []
+
+
+def test_an_invalid_answer_is_not_also_called_missing():
+    given = [FINISHED | {"盖章件": "doc_9", "姓名": "李强"}]
+    assert errors_of(given) == [("/answers/0/盖章件", "not_a_file")]
+
+
+@pytest.mark.parametrize(
+    ("question", "chosen"),
+    [("候选人（最多选2项）", ["甲", "乙", "丙"]), ("盖章件", ["doc_1", "doc_2", "doc_3"])],
+)
+def test_an_answer_has_at_most_the_maximum_of_options_or_files(question, chosen):
+    assert errors_of([UNFINISHED | {question: chosen[:2]}]) == []
+    assert errors_of([UNFINISHED | {question: chosen}], by_office=True) == [
+        (f"/answers/0/{question}", "too_many_answers")
+    ]
+
+
+def test_several_files_keep_the_order_in_which_they_were_given():
+    given = [UNFINISHED | {"盖章件": ["doc_2", "doc_1", "doc_2"]}]
+    reply = build_reply(RULES, given, PAGES, NOW, by_office=False)
+    assert (reply.answers[0]["盖章件"], reply.files) == ("doc_2\ndoc_1", tuple(FILES))
+
+
+def test_a_file_question_without_a_maximum_takes_one_file():
+    with pytest.raises(ReplyIncorrect):
+        build_reply(
+            QUESTIONS, [{"来否": "来", "盖章/签字": "doc_1\ndoc_2"}], FILES, NOW, by_office=False
+        )
+
+
+def test_a_slip_that_was_issued_without_a_limit_keeps_taking_every_option():
+    slip = "候选人（最多选2项）：甲/乙/丙"
+    issued = ReplySlipQuestion("候选人（最多选2项）", CHOICE, ("甲", "乙", "丙"), multiple=True)
+    questions = parse_questions(slip, IssuedSlip(slip, (issued,)))
+
+    reply = build_reply(questions, [{issued.text: ["甲", "乙", "丙"]}], [], NOW, by_office=False)
+
+    assert reply.answers == [{issued.text: "甲\n乙\n丙"}]

@@ -2,6 +2,7 @@
 
 import random
 import re
+from dataclasses import replace
 
 import pytest
 
@@ -97,7 +98,7 @@ def assert_choice(example, *, multiple):
     line, expected = example.split(" → ")
     text, *options = expected.split(" | ")
     question = ReplySlipQuestion(text, AnswerKind.CHOICE, tuple(options), multiple=multiple)
-    assert parse_questions(line) == (question,)
+    assert [replace(read, max_answers=None) for read in parse_questions(line)] == [question]
 
 
 @pytest.mark.parametrize("example", AS_RELEASED.strip().splitlines())
@@ -167,7 +168,7 @@ def test_other_boxes_stay_separate_questions(lines):
 
 def test_a_written_question_is_not_joined_to_the_one_above():
     texts = ["是否参加", "□是 □否"]
-    slip = "\n".join(write_line(text, "text", (), multiple=False) for text in texts)
+    slip = "\n".join(write_line(ReplySlipQuestion(text)) for text in texts)
     assert parse_questions(slip) == tuple(map(ReplySlipQuestion, texts))
 
 
@@ -208,3 +209,43 @@ def test_a_colon_or_slash_inside_a_label_or_an_option_does_not_split_it():
         first, between = generator.choice([("□", " □"), ("☐ ", "　☐ "), ("○", "○"), ("", " / ")])
         line = f"{label}：{first}{between.join(chosen)}"
         assert parse_questions(line) == (ReplySlipQuestion(label, AnswerKind.CHOICE, chosen),), line
+
+
+@pytest.mark.parametrize(
+    ("note", "maximum"),
+    [
+        ("最多选2项", 2),
+        ("限选两项", 2),
+        ("可多选，最多３项", 3),
+        ("可多选，最多选2人", 2),
+        ("请选1-3项", 3),
+        ("choose up to two", 2),
+        ("可多选", None),
+        ("至少选2项", None),
+        ("请选2项以上", None),
+        ("可多选，每场最多15人", None),
+    ],
+)
+def test_a_maximum_in_the_question_limits_its_options(note, maximum):
+    (question,) = parse_questions(f"候选人（{note}）：甲/乙/丙/丁")
+    assert (question.multiple, question.max_answers) == (True, maximum)
+
+
+@pytest.mark.parametrize(
+    "fields",
+    [
+        '"required": "yes"',
+        '"required_if": "是"',
+        '"max_answers": 2',
+        '"kind": "file", "max_answers": 11',
+        '"kind": "file", "max_answers": "2"',
+    ],
+)
+def test_a_json_line_with_an_invalid_rule_is_shown_as_it_was_written(fields):
+    (question,) = parse_questions(f'{{"text": "盖章件", {fields}}}')
+    assert question.text.startswith("{")
+
+
+def test_only_options_of_the_first_question_make_another_required():
+    questions = parse_questions('来否：来/不来\n{"text": "姓名", "required_if": ["来", "也许"]}')
+    assert questions[1].required_if == ("来",)
