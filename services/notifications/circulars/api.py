@@ -163,7 +163,7 @@ async def list_circulars(
     q: Annotated[
         SingleLine | None,
         Query(
-            description="Search for words in the title, or for the circular's number or document number in any common format."
+            description="Search for words in the title and text, or for the circular's number or document number in any common format."
         ),
     ] = None,
     unit: Annotated[

@@ -108,7 +108,9 @@ async def list_petitions(
     ] = None,
     q: Annotated[
         SingleLine | None,
-        Query(description="Only return petitions whose title contains all of these words."),
+        Query(
+            description="Only return petitions that have each of these words in the title, the text or the unit's name."
+        ),
     ] = None,
 ) -> Page[PetitionOut]:
     """Lists petitions, newest first.

@@ -56,7 +56,7 @@ from services.notifications.notices.store.responses import (
     REPLY_COUNT,
     owes_reply,
 )
-from services.notifications.notices.store.searching import matches_search
+from services.notifications.notices.store.searching import CIRCULAR_MATCHES, NOTICE_MATCHES
 from services.notifications.notices.tables import notice_readings, notices
 from shared.db.base import IdText
 from shared.db.pagination import paginated
@@ -199,7 +199,7 @@ INBOX_FILTERS = {
     "circulars": or_(*(notices.c.kind == kind for kind in CIRCULAR_KINDS)),
     "covered": is_covered(earlier=False),
     "earlier": and_(notices.c.register_version < END_OF_MANDATE, is_covered(earlier=True)),
-    "q": matches_search(notices),
+    "q": NOTICE_MATCHES,
 }
 OFFICER_FILTERS = INBOX_FILTERS | {
     "roles": true(),
@@ -325,7 +325,7 @@ _CIRCULAR_FILTERS: Mapping[str, Any] = {
     "subcategory": func.coalesce(circulars.c.subcategory, "none", type_=String)
     == bindparam("subcategory", type_=String),
     "to_named": circulars.c.member_ids != [],
-    "q": matches_search(circulars),
+    "q": CIRCULAR_MATCHES,
     "unit": circular_applies_to(bindparam("unit", type_=IdText)),
     "reader": circular_applies_to(bindparam("reader", type_=IdText)),
     "addressee": exists().where(
@@ -344,7 +344,10 @@ def select_circulars(filters: frozenset[str], *, counts: bool = False) -> Select
     the circular's notice and, without ``reader``, whether a reminder was sent today. ``counts`` adds the addressee,
     acknowledgement and reply counts, which read all addressees of each circular.
     """
-    statement = select(circulars).where(*(_CIRCULAR_FILTERS[name] for name in sorted(filters)))
+    columns = (
+        column for column in circulars.c if column.computed is None
+    )  # not those for searching
+    statement = select(*columns).where(*(_CIRCULAR_FILTERS[name] for name in sorted(filters)))
 
     if "id" not in filters:
         statement = statement.add_columns(_NOTICE_DEADLINE)

@@ -74,7 +74,7 @@ async def list_inbox(
     q: Annotated[
         SingleLine | None,
         Query(
-            description="Search for words in the title, or for the notice's number in any common format."
+            description="Search for words in the title and in a circular's text, or for the notice's number in any common format."
         ),
     ] = None,
     about_id: Annotated[

@@ -3,6 +3,9 @@
 from dataclasses import dataclass
 from typing import Any, Self
 
+from deploy.demo.caller import if_match, path_of
+from shared.kernel.actor import Role
+from tests.support.notifications.circulars import a_circular
 from tests.support.notifications.office import NotificationsOffice
 
 
@@ -51,3 +54,28 @@ class ReplyForm:
             path, params={"title": title}, content=content, expect=201
         )
         return str(file["id"])
+
+    async def draft_correction(self, **changes: Any) -> Any:
+        """Draft a correction whose content is ``a_circular`` with these ``changes``."""
+        draft = await self.office.act(self.circular, "/correction", expect=201)
+        edited = await self.office.secretary.request(
+            "PUT",
+            f"{path_of(draft)}/draft",
+            a_circular(**changes),
+            headers=if_match(draft),
+            expect=200,
+        )
+        return edited.json()
+
+    async def correct(self, **changes: Any) -> Self:
+        return await self.of(
+            self.office, await self.office.act(await self.draft_correction(**changes), "/issue")
+        )
+
+    async def withdraw(self, part: str = "", **options: Any) -> None:
+        """Block the text, or the file at the path ``part``, with a registrar's approval."""
+        path = f"{path_of(self.circular)}{part}/blocking"
+        request = await self.office.secretary.post(
+            path, {"reasons": "误发。", **options}, expect=202
+        )
+        await self.office.app.as_("registrar", Role.REGISTRAR).approve(request)
