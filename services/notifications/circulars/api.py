@@ -72,7 +72,7 @@ from shared.http.responses.files import FILE_BODY, FILE_RESPONSE, download
 from shared.http.responses.views import View, request_example, response_example
 from shared.http.route import ServiceRoute
 from shared.http.routes.document_numbers import NUMBER_ERRORS, next_number_router
-from shared.http.strict import Body, Day, Prose, SingleLine
+from shared.http.strict import Body, Day, Flag, Prose, SingleLine
 from shared.http.writes.approvals import PENDING_APPROVAL
 from shared.kernel.actor import Role, Scope
 from shared.kernel.document_numbers import Series
@@ -415,12 +415,33 @@ async def correct_circular(
     or left. The original then no longer has to be acknowledged.
 
     Answers to unchanged questions are copied to the correction, where members confirm or change them. For reworded
-    ones, see `same_meaning` in the draft. The preview counts the members that would have to answer again.
+    ones, see `same_meaning` in the draft. The preview counts the members that would have to answer again, and names
+    those whose replies would be dropped.
     """
     correction = await circulars.correct_circular(
         ctx.tx, circular_id, expected, body.mistake if body else None
     )
     return await ctx.circular(correction, created=True)
+
+
+@router.post(
+    "/{circular_id}/copy",
+    dependencies=[Depends(WRITERS)],
+    status_code=201,
+    summary="Copy an issued circular as a new draft",
+    tags=[WRITING],
+)
+@declares(
+    NamedUnitsNotMembers, NotAllowedNow, RosterNotReady, SectorUnknown, etag=True, location=True
+)
+async def copy_circular(circular_id: CircularId, ctx: CurrentCircularsContext) -> CircularOut:
+    """Creates a draft with the same title, text, category, reply slip, files and audience. It has no deadline or
+    number, and omits the named units that have left. If all have left, the request is rejected.
+
+    The draft is independent: correcting or blocking the circular does not change it. A circular that has been
+    corrected, or whose text is blocked, cannot be copied.
+    """
+    return await ctx.circular(await circulars.copy_circular(ctx.tx, circular_id), created=True)
 
 
 @router.post(
@@ -623,6 +644,12 @@ class BlockContent(Body):
             description="Attached files to erase as well, under the same approval.",
         ),
     ] = None
+    keep_correction: Annotated[
+        Flag,
+        Field(
+            description="If only the recipients were wrong: leave the issued correction with its text, files and replies. Its recipients are not notified."
+        ),
+    ] = False
 
 
 @blocking_router.post(
@@ -639,7 +666,13 @@ async def block_circular(
     The title, hash and reasons remain, and so do the attached files that are not in `document_ids`. The addressees are
     notified and no longer have to acknowledge the circular. Copies that were already delivered cannot be recalled.
     """
-    blocked = await blocking.block_text(ctx.tx, circular_id, body.reasons, body.document_ids or ())
+    blocked = await blocking.block_text(
+        ctx.tx,
+        circular_id,
+        body.reasons,
+        body.document_ids or (),
+        keep_correction=body.keep_correction,
+    )
     return await ctx.circular(blocked)
 
 
@@ -659,7 +692,12 @@ async def block_circular_document(
     already downloaded cannot be recalled.
     """
     blocked = await blocking.block_document(
-        ctx.tx, circular_id, id, body.reasons, body.document_ids or ()
+        ctx.tx,
+        circular_id,
+        id,
+        body.reasons,
+        body.document_ids or (),
+        keep_correction=body.keep_correction,
     )
     return await ctx.circular(blocked)
 

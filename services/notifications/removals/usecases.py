@@ -43,7 +43,7 @@ async def block_texts(tx: Transaction, listed: Sequence[Removal]) -> Repeated:
 
 def _has_blocked_text(circular: Circular, removal: Removal) -> bool:
     """Check whether a circular still has the text that was blocked. A draft may have got another after a restore."""
-    if circular.is_text_blocked or circular.content.body == blocked_text_placeholder(REASON):
+    if circular.is_text_blocked or circular.content.body.zh == blocked_text_placeholder(REASON).zh:
         return False
     return (circular.issued_at or circular.updated_at) <= removal.at
 

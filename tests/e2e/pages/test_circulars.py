@@ -6,7 +6,14 @@ import pytest
 
 from deploy.demo.caller import path_of
 from deploy.demo.member_list import invented_member_list
-from services.portal.views.circulars import circulars, drafting, emails, inbox, notices
+from services.portal.views.circulars import (
+    acknowledgements,
+    circulars,
+    drafting,
+    emails,
+    inbox,
+    notices,
+)
 from shared.kernel.actor import Role
 from tests.e2e.pages.coverage import covering
 from tests.support.eventually import eventually
@@ -14,7 +21,14 @@ from tests.support.postgres import raw_connection
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
-ROUTERS = [drafting.router, emails.router, circulars.router, notices.router, inbox.router]
+ROUTERS = [
+    drafting.router,
+    emails.router,
+    circulars.router,
+    notices.router,
+    acknowledgements.router,
+    inbox.router,
+]
 NEED_A_MAIL_SERVER = dict.fromkeys(
     ["/circulars/{id}/test-email", "/notices/{id}/email/{member_id}"],
     "is refused without a mail server",
@@ -44,9 +58,11 @@ async def test_circulars_from_the_draft_to_the_replies(
         await follow_up(they, meeting)
         await ask_for_emails_without_a_mail_server(they, meeting)
         check = await ask_the_council_to_confirm(they)
+        await enter_a_confirmation(they, check)
         await correct_and_withdraw(they, office, meeting, check)
         await use_the_inbox(they)
         await correct_the_slip(they, meeting)
+        await copy_and_send_to_the_wrong_members(they, office, check)
         await send_while_the_register_is_delayed(they, office, postgres)
 
 
@@ -217,6 +233,62 @@ async def ask_the_council_to_confirm(they):
     await they.sees("1 of 6 confirmed receipt")
     await they.keep_snapshot("confirmations")
     return check
+
+
+async def enter_a_confirmation(they, check):
+    await they.follow("Not replied")
+    await they.keep_snapshot("not confirmed")
+    await they.follow("Enter a confirmation")
+    await they.do("Record the confirmation")
+    await they.sees("2 of 6 confirmed receipt")
+    await they.become("member-b")
+    await they.open(check)
+    await they.sees("The office entered your confirmation of receipt")
+    await they.keep_snapshot("confirmed by the office")
+    await they.become("secretary")
+    await they.open(check)
+    await they.keep_snapshot("entered confirmation")
+    await they.do("Remove the confirmation")
+    await they.sees("1 of 6 confirmed receipt")
+
+
+async def copy_and_send_to_the_wrong_members(they, office, check):
+    await they.become("secretary")
+    await they.open(check)
+    await they.follow("Read the correction")
+    await they.do("Copy as a new draft")
+    await they.keep_snapshot("copied")
+    await they.do("Save and preview", {"response": "Return the attendance form"})
+    await they.do("Send now")
+    original = they.path
+    await they.become("member-a")
+    await they.open(original)
+    await they.do("Send the reply", {"q0": "Attending"})
+
+    await they.become("secretary")
+    await they.open(original)
+    await they.do("Send a correction", {"mistake": "发送范围有误。"})
+    right = await office.public().get(f"/v1/members/{office.units[1]}")
+    await they.do("Edit the draft", {"recipients": right["legal_name_zh"]})
+    await they.sees("Replies that will no longer count (1)")
+    await they.keep_snapshot("dropped reply")
+    await they.do("Send now")
+    correction = they.path
+    await they.become("member-a")
+    await they.open(original)
+    await they.keep_snapshot("not concerned")
+
+    await they.become("secretary")
+    await they.open(original)
+    await they.follow("Withdraw the text")
+    await they.keep_snapshot("with a correction")
+    await they.do(
+        "Submit for approval", {"reasons": "发错了单位。", "correction": "Only the recipients"}
+    )
+    registrar = office.with_role(Role.REGISTRAR)
+    await registrar.approve(await registrar.get(f"/v1{they.path}"))
+    await they.open(correction)
+    await they.sees("对照公约开展自查")
 
 
 async def correct_and_withdraw(they, office, meeting, check):

@@ -109,6 +109,25 @@ async def correct_circular(world: World) -> Request:
 
 
 @request_for("notifications")
+async def copy_circular(world: World) -> Request:
+    return post(f"{path_of(await world.circular('issue'))}/copy", Who.SECRETARY)
+
+
+@request_for("notifications")
+async def enter_acknowledgement(world: World) -> Request:
+    made = await world.circular("issue", acknowledgement_required=True)
+    (notice,) = await world.as_(Who.SECRETARY).list_all(f"/v1/notices?about_id={made['id']}")
+    return Request("PUT", f"/v1/notices/{notice['id']}/acknowledgements/{world.own}", Who.SECRETARY)
+
+
+@request_for("notifications")
+async def remove_acknowledgement(world: World) -> Request:
+    entry = await enter_acknowledgement(world)
+    await world.send(entry)
+    return Request("DELETE", entry.path, Who.SECRETARY)
+
+
+@request_for("notifications")
 async def remind_of_circular(world: World) -> Request:
     made = await world.circular("issue", acknowledgement_required=True)
     return post(f"{path_of(made)}/reminder", Who.SECRETARY, headers=if_match(made))

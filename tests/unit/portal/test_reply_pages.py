@@ -46,7 +46,7 @@ def test_the_confirmation_names_what_is_asked_again_and_warns_of_open_decisions(
         question="元", option=None, candidates=["万元"], new_text=None, is_decided=is_decided
     )
     preview = Preview.model_construct(
-        answer_again=2, asked_again=["万元", "住宿"], rewordings=[rewording]
+        dropped_replies=[], answer_again=2, asked_again=["万元", "住宿"], rewordings=[rewording]
     )
     parts = environment("en", ZONE).get_template("circulars/parts.html").module
 

@@ -27,6 +27,7 @@ class CircularAction(StrEnum):
     DISCARDING = "discarding"
     FORWARDING = "forwarding"
     FORWARDING_IN_ERROR = "forwarding-in-error"
+    COPY = "copy"
 
 
 class CircularCapacity(StrEnum):
@@ -90,6 +91,11 @@ CIRCULAR = Lifecycle(
         ),
         Transition(
             CircularAction.FORWARDING_IN_ERROR,
+            allowed_in=(CircularStatus.ISSUED,),
+            by=(CircularCapacity.SECRETARY,),
+        ),
+        Transition(
+            CircularAction.COPY,
             allowed_in=(CircularStatus.ISSUED,),
             by=(CircularCapacity.SECRETARY,),
         ),

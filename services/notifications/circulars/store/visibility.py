@@ -96,6 +96,9 @@ NOTICE_IS_WITHDRAWN = (
 """SQL column that is true if a notice delivers a circular whose text has been blocked."""
 
 IS_LATE_CORRECTION = HAD_DEADLINE_PASSED.label("is_late_correction")
+ACKNOWLEDGED_BY_OFFICE = notice_readings.c.acknowledged_by_office.is_(True).label(
+    "acknowledged_by_office"
+)
 
 
 def _received_by_member(columns: Iterable[ColumnElement[Any]]) -> Select[Any]:
@@ -118,6 +121,7 @@ def _received_by_member(columns: Iterable[ColumnElement[Any]]) -> Select[Any]:
             owes_reply(member_id).label("is_reply_owed"),
             TODAY.label("today"),
             *notice_readings.c["read_at", "acknowledged_at"],
+            ACKNOWLEDGED_BY_OFFICE,
         )
         .select_from(notices)
         .outerjoin(notice_readings, is_members_reading)
@@ -159,6 +163,7 @@ def _received_by_officers(columns: Iterable[ColumnElement[Any]]) -> Select[Any]:
             TODAY.label("today"),
             _READ_BY_OFFICER.label("read_at"),
             null().label("acknowledged_at"),
+            false().label("acknowledged_by_office"),
         )
         .select_from(notices)
         .where(notices.c.role == any_(bindparam("roles", type_=ARRAY(String))))
@@ -264,6 +269,8 @@ class ReceivedNotice:
     is_reply_owed: bool
     read_at: datetime | None
     acknowledged_at: datetime | None
+    acknowledged_by_office: bool
+    is_withdrawn: bool
 
 
 async def get_circular_notice(db: Reader, notice_id: str, member_id: str) -> ReceivedNotice:

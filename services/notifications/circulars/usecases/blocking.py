@@ -3,7 +3,7 @@
 Recipients are notified even if they have since changed sector or left.
 """
 
-from collections.abc import Sequence
+from collections.abc import Sequence, Set
 from dataclasses import dataclass
 from typing import Any
 
@@ -48,7 +48,12 @@ class _Erasure:
 
 
 async def block_text(
-    tx: Transaction, circular_id: str, reasons: str, document_ids: Sequence[str] = ()
+    tx: Transaction,
+    circular_id: str,
+    reasons: str,
+    document_ids: Sequence[str] = (),
+    *,
+    keep_correction: bool = False,
 ) -> Circular:
     """Erase the text of an issued circular and of any corrections or copies for missed members with the same text.
 
@@ -56,6 +61,7 @@ async def block_text(
     """
     circular, editions = await _lock_for_blocking(tx, circular_id)
     check_not_blocked(circular.blocked)
+    editions, untold = await _spare_correction(tx, circular, editions, keep_correction)
 
     affected = [
         edition
@@ -65,7 +71,7 @@ async def block_text(
     await erase_texts(tx, editions, affected, reasons)
 
     files = await _erase_files(tx, circular, editions, document_ids, reasons)
-    await _finish_blocking(tx, circular, [_Erasure(None, affected), *files], reasons)
+    await _finish_blocking(tx, circular, [_Erasure(None, affected), *files], reasons, untold)
     return circular
 
 
@@ -98,7 +104,13 @@ async def erase_texts(
 
 
 async def block_document(
-    tx: Transaction, circular_id: str, document_id: str, reasons: str, more_ids: Sequence[str] = ()
+    tx: Transaction,
+    circular_id: str,
+    document_id: str,
+    reasons: str,
+    more_ids: Sequence[str] = (),
+    *,
+    keep_correction: bool = False,
 ) -> Circular:
     """Erase a file of an issued circular, also from its corrections and its copies for missed members.
 
@@ -106,9 +118,10 @@ async def block_document(
     """
     circular, editions = await _lock_for_blocking(tx, circular_id)
     check_not_blocked(circular.blocked, document_id)
+    editions, untold = await _spare_correction(tx, circular, editions, keep_correction)
 
     files = await _erase_files(tx, circular, editions, [document_id, *more_ids], reasons)
-    await _finish_blocking(tx, circular, files, reasons)
+    await _finish_blocking(tx, circular, files, reasons, untold)
     return circular
 
 
@@ -186,10 +199,34 @@ async def _lock_for_blocking(tx: Transaction, circular_id: str) -> tuple[Circula
     return circular, editions
 
 
+async def _spare_correction(
+    db: Reader, circular: Circular, editions: list[Circular], keep_correction: bool
+) -> tuple[list[Circular], set[str]]:
+    """Return the editions that a block extends to, and the members that are not told of it.
+
+    ``keep_correction`` is for the right content that went to the wrong members. It leaves out the editions from the
+    issued correction on, and its recipients.
+    """
+    if not (keep_correction and circular.corrected_by):
+        return editions, set()
+
+    correction = await blocking.notice_about(db, circular.corrected_by)
+    earlier = [
+        edition
+        for edition in editions
+        if edition.issued_at and edition.issued_at < correction.issued_at
+    ]
+    return earlier, await blocking.recipient_ids(db, correction)
+
+
 async def _finish_blocking(
-    tx: Transaction, circular: Circular, erasures: Sequence[_Erasure], reasons: str
+    tx: Transaction,
+    circular: Circular,
+    erasures: Sequence[_Erasure],
+    reasons: str,
+    untold: Set[str],
 ) -> None:
-    """Save the circulars whose text or files were erased, notify the recipients, and require approval.
+    """Save the circulars whose text or files were erased, notify their recipients but ``untold``, and require approval.
 
     The first erasure gives the request its title. The request does not include the erased content, because it is
     retained.
@@ -198,7 +235,7 @@ async def _finish_blocking(
     for edition in affected.values():
         await circulars.save_circular(tx, edition)
     for erasure in erasures:
-        await _notify_of_erasure(tx, circular, erasure, reasons)
+        await _notify_of_erasure(tx, circular, erasure, reasons, untold)
 
     first, *others = erasures
     changes = [
@@ -222,12 +259,12 @@ async def _finish_blocking(
 
 
 async def _notify_of_erasure(
-    tx: Transaction, circular: Circular, erasure: _Erasure, reasons: str
+    tx: Transaction, circular: Circular, erasure: _Erasure, reasons: str, untold: Set[str]
 ) -> None:
     """Notify each recipient of an erased text or file once."""
     issued = [edition for edition in erasure.affected if edition.issued_at]
     for cited_circular, members in await _group_recipients(tx, circular, issued):
-        for batch in batch_units(sorted(members), MAX_UNITS_PER_EVENT):
+        for batch in batch_units(sorted(members - untold), MAX_UNITS_PER_EVENT):
             await tx.publish(
                 CircularBlocked(
                     **_event_fields(cited_circular),

@@ -36,7 +36,7 @@ from services.notifications.circulars.tables import CIRCULAR_FILES
 from services.notifications.circulars.usecases.blocking import notify_of_correction
 from services.notifications.circulars.usecases.replies import (
     carry_over_replies,
-    count_answering_again,
+    preview_replies,
     slip_changes_by_circular,
 )
 from services.notifications.delivery.usecases.issuing import issue_notice
@@ -84,6 +84,27 @@ async def draft_circular(
 
     await circulars.save_circular(tx, circular)
     return circular
+
+
+async def copy_circular(tx: Transaction, circular_id: str) -> Circular:
+    """Create a draft with the content and files of an issued circular, but without its deadline and former members.
+
+    The draft has no link to the circular, so it is not corrected or blocked with it.
+    """
+    source = await circulars.lock_circular(tx, circular_id)
+    source.check_allows(CircularAction.COPY)
+    roster = await notices.roster_at_issue(tx, source.content.audience.member_ids)
+    if not roster.register_version:
+        raise RosterNotReady
+
+    content = replace(source.content, acknowledge_by=None)
+    draft = await draft_circular(tx, content, source.reply_slip, source.subcategory)
+    if roster.absent:
+        draft.remove_addressees(roster.absent)
+        await circulars.save_circular(tx, draft)
+
+    await copy_documents(tx, circular_id, draft.id)
+    return draft
 
 
 async def edit_circular(
@@ -136,12 +157,14 @@ async def preview_circular(db: Reader, circular_id: str, on: date | None = None)
     )
 
     changes = reach.circular.slip_changes(corrected)
+    answer_again, dropped_replies = await preview_replies(db, reach.circular)
     titles = [document.title for document in await documents_of(db, circular_id)]
     return replace(
         preview,
         body=with_documents(preview.body, titles),
         by_post=reach.by_post,
-        answer_again=await count_answering_again(db, reach.circular),
+        answer_again=answer_again,
+        dropped_replies=dropped_replies,
         rewordings=changes.changed,
         asked_again=changes.asked_again if original_id else (),
     )

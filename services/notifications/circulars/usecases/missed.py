@@ -94,7 +94,7 @@ def _body_with_page_link(notice: missed.SentNotice, public_url: str) -> Wording:
 async def _copy_circular(
     tx: Transaction, circular_id: str, title: Wording, audience: NoticeAudience
 ) -> Circular:
-    """Draft a copy of a circular and its files for another audience. Its deadline is copied only if it is after today."""
+    """Draft a copy of a circular and its files for another audience. Its deadline is copied unless it has passed."""
     original = await circulars.lock_circular(tx, circular_id)
     check_not_blocked(original.blocked)
     if original.corrected_by:  # while this transaction waited for the lock
@@ -105,7 +105,7 @@ async def _copy_circular(
         original.content,
         title=title,
         audience=audience,
-        acknowledge_by=due_on if due_on and due_on > tx.today else None,
+        acknowledge_by=due_on if due_on and due_on >= tx.today else None,
     )
 
     draft = await draft_circular(tx, content, original.reply_slip, original.subcategory)

@@ -23,6 +23,7 @@ from services.notifications.notices.store import notices
 from shared.db.files import StoredFile, Upload
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, subject_of
+from shared.kernel.agenda import NamedMember
 from shared.kernel.versions import Outdated
 
 
@@ -51,11 +52,13 @@ async def submit_reply(
     reply = await asyncio.to_thread(
         build_reply, notice.questions or (), given, files, tx.now, by_office=unit is not None
     )
+    if earlier and earlier.answers == reply.answers:
+        reply = earlier  # its time tells whether it was among the replies that were forwarded
     await replies.save_reply(tx, notice_id, notice.member_id, reply)
     used_ids = {file.id for file in reply.files}
     await replies.delete_files(tx, [file for file in uploaded if file.id not in used_ids])
 
-    if reply.by_office:
+    if unit is not None:
         receipt.acknowledge_for_member(subject_of(actor), tx.now)
     else:
         receipt.acknowledge(notice.acknowledge_by, subject_of(actor), tx.now)
@@ -135,15 +138,29 @@ async def carry_over_replies(
         await replies.add_carried_replies(tx, correction.id, carried)
 
 
-async def count_answering_again(db: Reader, correction: Circular) -> int:
-    """Count the members that have replied to the original, and would have to answer again if this were issued now."""
-    changes = await slip_changes_by_circular(db, correction)
-    if not changes:
-        return 0
+async def preview_replies(db: Reader, draft: Circular) -> tuple[int, list[NamedMember]]:
+    """Return how many members would have to answer again if a draft were issued now, and whose replies it would drop.
 
-    members = await replies.members_reached(db, correction.id, correction.content.audience.kind)
-    carried = await _carried_replies(db, changes, members)
-    return sum(remains.must_answer_again for remains in carried.values())
+    A correction drops a reply if its member is no addressee, or if none of its answers remains.
+    """
+    if not draft.corrects:
+        return 0, []
+
+    audience = draft.content.audience
+    members = await replies.members_reached(db, draft.id, audience.kind)
+    addressees = members.union(audience.member_ids)  # a named one may have left
+    carried = await _carried_replies(db, await slip_changes_by_circular(db, draft), addressees)
+    answer_again = sum(
+        carried[member_id].must_answer_again for member_id in members & carried.keys()
+    )
+
+    replied = set(await replies.members_that_replied(db, draft.corrects))
+    for copy in await circulars.current_copies(db, draft.corrects):
+        replied.update(await replies.members_that_replied(db, copy.id))
+
+    kept = {member_id for member_id, remains in carried.items() if remains.reply}
+    names = await notices.names_of(db, sorted(replied - kept))
+    return answer_again, [NamedMember(member_id, **name) for member_id, name in names.items()]
 
 
 async def _carried_replies(

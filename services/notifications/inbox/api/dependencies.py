@@ -25,6 +25,7 @@ ADDRESSEES = Access(scope=Scope.CIRCULARS, former=True)
 MEMBERS = Access(scope=Scope.CIRCULARS, seen_by=ADDRESSEES)
 
 NoticeId = Annotated[str, id_path("ntc")]
+MemberId = Annotated[str, id_path("mem")]
 
 
 async def _addressee_search(

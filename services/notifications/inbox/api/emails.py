@@ -7,8 +7,7 @@ from services.notifications.circulars.errors import RosterNotReady
 from services.notifications.circulars.store import addressees
 from services.notifications.circulars.usecases.circulars import mailed_draft
 from services.notifications.context import CurrentContext
-from services.notifications.inbox.api.dependencies import NoticeId
-from services.notifications.inbox.api.replies import MemberId
+from services.notifications.inbox.api.dependencies import MemberId, NoticeId
 from services.notifications.mail.errors import NoEmailRecipient, NoMailServer, NoOwnEmailAddress
 from services.notifications.mail.usecases.requested_emails import email_draft, resend_notice
 from services.notifications.notices.wording import OPEN_TYPES

@@ -6,12 +6,15 @@ from fastapi import APIRouter, Depends, Query
 from sqlalchemy import Row
 
 from services.notifications.circulars.errors import (
+    AcknowledgedByMember,
+    ReplyRequired,
     RosterNotReady,
 )
 from services.notifications.circulars.store import addressees
 from services.notifications.circulars.store.addressees import Acknowledgements, AddresseeSearch
 from services.notifications.context import CurrentContext
-from services.notifications.inbox.api.dependencies import CurrentSearch, NoticeId
+from services.notifications.inbox import usecases
+from services.notifications.inbox.api.dependencies import CurrentSearch, MemberId, NoticeId
 from services.notifications.inbox.schemas import (
     AddresseeOut,
     AddresseesOut,
@@ -19,6 +22,7 @@ from services.notifications.inbox.schemas import (
     MemberReceiptOut,
     ReceiptsOut,
 )
+from services.notifications.notices.errors import NoAcknowledgementAsked
 from services.notifications.notices.store.searching import search_parameters
 from services.notifications.notices.wording import OPEN_TYPES
 from shared.contracts import base
@@ -140,6 +144,36 @@ async def list_member_receipts(
     return await pager.page(
         ctx.db, addressees.receipts_of_member(), MemberReceiptOut.of, member_id=unit
     )
+
+
+@router.put(
+    "/{notice_id}/acknowledgements/{member_id}",
+    status_code=204,
+    summary="Record an acknowledgement on behalf of a unit",
+)
+@declares(NoAcknowledgementAsked, ReplyRequired)
+async def enter_acknowledgement(
+    notice_id: NoticeId, member_id: MemberId, ctx: CurrentContext
+) -> None:
+    """Records that a unit confirmed receipt of a circular by telephone or letter, even after the deadline. The notice
+    then has `acknowledged_by_office`, also for the unit, and does not count as read. An earlier acknowledgement stays.
+    """
+    await usecases.enter_acknowledgement(ctx.tx, notice_id, member_id, ctx.actor)
+
+
+@router.delete(
+    "/{notice_id}/acknowledgements/{member_id}",
+    status_code=204,
+    summary="Remove an acknowledgement that was recorded by mistake",
+)
+@declares(AcknowledgedByMember, ReplyRequired)
+async def remove_acknowledgement(
+    notice_id: NoticeId, member_id: MemberId, ctx: CurrentContext
+) -> None:
+    """Removes an acknowledgement that a secretary recorded, so that the unit is asked for it again. The audit log keeps
+    both requests.
+    """
+    await usecases.remove_acknowledgement(ctx.tx, notice_id, member_id)
 
 
 async def _addressees_page(

@@ -32,7 +32,7 @@ from services.notifications.circulars.store.visibility import ReceivedNotice
 from services.notifications.circulars.tables import REPLY_FILES
 from services.notifications.circulars.usecases import replies
 from services.notifications.context import CurrentContext
-from services.notifications.inbox.api.dependencies import MEMBERS, CurrentSearch, NoticeId
+from services.notifications.inbox.api.dependencies import MEMBERS, CurrentSearch, MemberId, NoticeId
 from services.notifications.inbox.schemas import (
     NoticeOut,
 )
@@ -43,7 +43,6 @@ from shared.http.access.rules import Access, role
 from shared.http.app_state import service_state
 from shared.http.bodies.reading import LARGE_JSON, BodyRule, CurrentUpload
 from shared.http.declarations import declares
-from shared.http.dependencies import id_path
 from shared.http.errors.problems import KnownKey
 from shared.http.lists.paging import CurrentPager
 from shared.http.responses.archives import ZIP_RESPONSE, ArchiveEntry, download_archive
@@ -61,7 +60,6 @@ FILE_UPLOAD = BodyRule(MAX_UPLOAD_BYTES, media_types=(), spooled=True)
 
 router = APIRouter(prefix="/v1", tags=["Reply slips"], route_class=ServiceRoute)
 
-MemberId = Annotated[str, id_path("mem")]
 FileName = Annotated[SingleLine, Query(description="The name of the file, with its extension.")]
 
 
@@ -103,8 +101,8 @@ async def reply_to_notice(notice_id: NoticeId, body: SendReply, ctx: CurrentCont
     """Saves your unit's answers to the notice's `questions` and acknowledges the notice. The first question needs an
     answer, and so do those that are `required`, or whose `required_if` has your answer to the first.
 
-    The reply can be replaced until the deadline, and is accepted even after it while `is_reply_owed` is true. Only the
-    unit and the secretary can read the reply.
+    The reply can be replaced until the deadline, and is accepted even after it while `is_reply_owed` is true.
+    Unchanged answers keep their `answered_at`. Only the unit and the secretary can read the reply.
     """
     given = await _validated(body, partial(visibility.get_received, ctx.tx, notice_id, ctx.actor))
     await replies.submit_reply(ctx.tx, notice_id, given, ctx.actor, seen=body.seen)

@@ -9,7 +9,16 @@ from pydantic import TypeAdapter
 
 from services.portal.client.endpoints import Endpoints, non_empty_fields
 from services.portal.client.lookups import MemberName
-from services.portal.client.models import Input, Items, Listing, Model, NextNumber, Record, Text
+from services.portal.client.models import (
+    Input,
+    Items,
+    Listing,
+    Model,
+    Named,
+    NextNumber,
+    Record,
+    Text,
+)
 from shared.http.lists.paging import MAX_PAGE_SIZE
 from shared.slips.lines import CHOICE_SEPARATOR, ReplySlipQuestion, allows_several
 
@@ -145,7 +154,7 @@ class Preview(Model):
     """What members would get if the circular were sent now. ``reach`` is their number.
 
     ``by_post`` counts those that need a letter, and ``answer_again`` those whose earlier reply is not enough.
-    ``asked_again`` has the questions concerned.
+    ``asked_again`` has the questions concerned. The replies of ``dropped_replies`` are not carried over.
     """
 
     title: Text
@@ -157,6 +166,7 @@ class Preview(Model):
     answer_again: int
     rewordings: list[Rewording]
     asked_again: list[str]
+    dropped_replies: list[Named]
 
     @property
     def has_undecided_rewordings(self) -> bool:
@@ -271,6 +281,9 @@ class CircularsApi(Endpoints):
         body = non_empty_fields(mistake=mistake)
         return await self._send("POST", Circular, "circulars", id, "correction", body=body)
 
+    async def copy(self, id: str) -> Circular:
+        return await self._send("POST", Circular, "circulars", id, "copy")
+
     async def forward_replies(self, id: str, department: str, sent_on: date, receipt: str) -> None:
         body = {"department": department, "sent_on": sent_on, "receipt": receipt}
         await self._request("POST", "circulars", id, "forwarding", body=body)
@@ -279,8 +292,14 @@ class CircularsApi(Endpoints):
         body = {"number": number, "reason": reason}
         await self._request("POST", "circulars", id, "forwarding-in-error", body=body)
 
-    async def block_text(self, id: str, reasons: str, document_ids: Sequence[str]) -> None:
-        body = {"reasons": reasons, "document_ids": document_ids}
+    async def block_text(
+        self, id: str, reasons: str, document_ids: Sequence[str], *, keep_correction: bool
+    ) -> None:
+        body = {
+            "reasons": reasons,
+            "document_ids": document_ids,
+            "keep_correction": keep_correction,
+        }
         await self._request("POST", "circulars", id, "blocking", body=body)
 
     async def documents(self, id: str) -> Items[Document]:

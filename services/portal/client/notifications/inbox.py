@@ -38,6 +38,7 @@ class MessageHeading(Record):
     is_withdrawn: bool = False
     is_reply_owed: bool = False
     is_late_correction: bool = False
+    acknowledged_by_office: bool = False
 
     @property
     def is_unread(self) -> bool:

@@ -66,6 +66,7 @@ class MemberReceipt(Model):
     email_failure: str | None
     replied_at: datetime | None
     replied_by_office: bool
+    acknowledged_by_office: bool
     must_answer_again: bool
     is_outstanding: bool
 
@@ -299,6 +300,12 @@ class NoticesApi(Endpoints):
     ) -> None:
         body = {"answers": answers, "seen_answered_at": seen.answered_at if seen else None}
         await self._request("PUT", "notices", id, "replies", member_id, body=body)
+
+    async def enter_acknowledgement(self, id: str, member_id: str) -> None:
+        await self._request("PUT", "notices", id, "acknowledgements", member_id)
+
+    async def remove_acknowledgement(self, id: str, member_id: str) -> None:
+        await self._request("DELETE", "notices", id, "acknowledgements", member_id)
 
     async def upload(self, id: str, member_id: str, title: str, content: bytes) -> Upload:
         return await self._send(

@@ -2,7 +2,15 @@
 
 from fastapi import APIRouter
 
-from services.portal.views.circulars import circulars, drafting, emails, forwarding, inbox, notices
+from services.portal.views.circulars import (
+    acknowledgements,
+    circulars,
+    drafting,
+    emails,
+    forwarding,
+    inbox,
+    notices,
+)
 
 ROUTERS: list[APIRouter] = [
     drafting.router,
@@ -10,5 +18,6 @@ ROUTERS: list[APIRouter] = [
     forwarding.router,
     circulars.router,
     notices.router,
+    acknowledgements.router,
     inbox.router,
 ]

@@ -23,9 +23,15 @@ from services.portal.views.circulars.reading import mark_as_opened
 from services.portal.views.circulars.recipients import members_with
 from services.portal.views.documents.circulars import papers_of, read_reply_request
 from services.portal.views.documents.numbers import circular_number_field, suggested_document_number
-from services.portal.web.fields import CheckboxesField, DateTimeField, HiddenField, TextAreaField
+from services.portal.web.fields import (
+    CheckboxesField,
+    DateTimeField,
+    HiddenField,
+    RadioField,
+    TextAreaField,
+)
 from services.portal.web.forms import FORM, ActionTexts, Form
-from services.portal.web.i18n import _l, pgettext
+from services.portal.web.i18n import _, _l, pgettext
 from services.portal.web.page import REMEMBERED_DEVICE, CurrentPage, Page
 from services.portal.web.params import OptionalBool
 from services.portal.web.progress import Stage, progress_line
@@ -68,6 +74,14 @@ ACTIONS = {
         ),
         _l("The reminder has been sent."),
     ),
+    "copy": ActionTexts(
+        _l("Copy as a new draft"),
+        _l(
+            "You get a draft with the same text, reply form, attachments and recipients. The date for replies, the "
+            "number and members that have left are not copied."
+        ),
+        _l("Copied. Update the dates in the text and the attachments, then save the draft."),
+    ),
     "correction": ActionTexts(
         _l("Send a correction"),
         _l(
@@ -82,7 +96,8 @@ ACTIONS = {
         _l(
             "For a text that was sent by mistake. It stays readable until another secretary or a registrar approves. "
             "Then the text, the reply form and all replies are erased for good, also in corrections with the same "
-            "text. The title remains. E-mails and messages already delivered cannot be recalled."
+            "text, unless you choose to keep them. The title remains. E-mails and messages already delivered cannot be "
+            "recalled."
         ),
         _l("The text has been withdrawn."),
         button=_l("Submit for approval"),
@@ -155,6 +170,13 @@ class TextBlockingForm(CircularBlockingForm):
         _l("Recipients can still download those that you do not tick."),
         required=False,
     )
+    correction = RadioField(
+        _l("The correction has the same text. What was wrong?"),
+        choices={
+            "keep": _l("Only the recipients: keep the correction, its attachments and its replies"),
+            "erase": _l("The text: withdraw it from the correction too, and erase its replies"),
+        },
+    )
 
 
 @router.get("", dependencies=REMEMBERED_DEVICE)
@@ -198,14 +220,16 @@ async def circular_page(
         page.api.circulars.get(id), page.load_approval_requests("notifications", f"circulars/{id}")
     )
     context = await _circular_context(page, circular)
+    editions = await with_originals(page.api, circular) if circular.status == "issued" else []
     if not page.has_role("secretary"):
         if context["message"]:
             context["message"] = await mark_as_opened(page, context["message"])
         form = await first_reply_form(page, context["message"])
         owing = await members_that_owe(page, id)
-        return await page.render("circulars/received.html", form=form, owing=owing, **context)
+        return await page.render(
+            "circulars/received.html", form=form, owing=owing, editions=editions, **context
+        )
 
-    editions = await with_originals(page.api, circular) if circular.status == "issued" else []
     recorded_by = [forwarding.by for edition in editions for forwarding in edition.forwardings]
     officers = await page.officer_names(filter(None, [circular.ordered_by, *recorded_by]))
     context |= {"actions": ACTIONS, "sender": officers.get(circular.ordered_by or "")}
@@ -374,6 +398,20 @@ async def correct_circular(page: CurrentPage, id: str) -> Response:
     return await _render_form(page, form, "correction", circular)
 
 
+@router.api_route("/{id}/copy", methods=FORM)
+async def copy_circular(page: CurrentPage, id: str) -> Response:
+    circular = await page.api.circulars.get(id)
+    form = await page.form(Form, circular, "copy")
+    if await form.is_valid():
+        with form.sending() as api:
+            draft = await api.circulars.copy(id)
+            return page.redirect(f"circulars/{draft.id}/change", ACTIONS["copy"].done)
+
+    if form.refusal and form.refusal.code == "named_units_not_members":
+        form.form_errors = [_("All recipients of that circular have left.")]
+    return await _render_form(page, form, "copy", circular)
+
+
 @router.api_route("/{id}/blocking", methods=FORM)
 async def withdraw_text(page: CurrentPage, id: str) -> Response:
     circular, documents = await asyncio.gather(
@@ -382,10 +420,19 @@ async def withdraw_text(page: CurrentPage, id: str) -> Response:
     form = await page.form(TextBlockingForm, circular, "blocking")
     form.document_ids.choices = {document.id: document.title for document in documents.items}
     form.document_ids.is_omitted = not documents.items
+    correction = (
+        await page.api.circulars.get(circular.corrected_by) if circular.corrected_by else None
+    )
+    form.correction.is_omitted = not correction or correction.body != circular.body
 
     if await form.is_valid():
         with form.sending() as api:
-            await api.circulars.block_text(id, form.reasons.value, form.document_ids.value)
+            await api.circulars.block_text(
+                id,
+                form.reasons.value,
+                form.document_ids.value,
+                keep_correction=form.correction.value == "keep",
+            )
             return page.redirect(f"circulars/{id}", ACTIONS["blocking"].done)
 
     return await _render_form(page, form, "blocking", circular)

@@ -52,10 +52,17 @@ class ForwardingInErrorForm(Form):
 
 
 async def with_originals(api: Client, circular: Circular) -> list[Circular]:
-    """Return a circular and those that it corrects, newest first. Each has only the forwardings recorded on it."""
+    """Return a circular and those that it corrects, newest first. Each has only the forwardings recorded on it.
+
+    The list ends before an original that the visitor may not read, such as a member that only the correction reached.
+    """
     editions = [circular]
-    while original_id := editions[-1].corrects:
-        editions.append(await api.circulars.get(original_id))
+    try:
+        while original_id := editions[-1].corrects:
+            editions.append(await api.circulars.get(original_id))
+    except Refused as refusal:
+        if refusal.status != HTTPStatus.NOT_FOUND:
+            raise
     return editions
 
 

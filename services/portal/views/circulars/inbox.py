@@ -15,6 +15,7 @@ from services.portal.documents.circular_papers import CircularPapers
 from services.portal.documents.model import Paper
 from services.portal.return_addresses import LINKED_MEMBER, linked_member
 from services.portal.views.cases.results import render_result
+from services.portal.views.circulars.forwarding import with_originals
 from services.portal.views.circulars.headlines import what_happened
 from services.portal.views.circulars.labels import MESSAGE_CATEGORIES, category_of
 from services.portal.views.circulars.other_members import members_that_owe
@@ -217,6 +218,8 @@ async def message_page(page: CurrentPage, id: str) -> Response:
         page.optional(_papers_of(page, linked_id, message)) if is_circular else _nothing(),
     )
 
+    editions = await with_originals(page.api, circular_papers.circular) if circular_papers else []
+
     document = None
     if circular_papers is None and (is_circular or message.number):
         office = await office_at(page, message.issued_at)
@@ -232,6 +235,7 @@ async def message_page(page: CurrentPage, id: str) -> Response:
         event=what_happened(message),
         about=None if is_circular else linked_path,
         papers=circular_papers,
+        editions=editions,
         document=document,
         proof=public_log_link,
         owing=await members_that_owe(page, linked_id) if is_circular else None,

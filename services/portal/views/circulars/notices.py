@@ -203,8 +203,13 @@ async def _read_all_replies(page: Page, id: str, *, replied: bool | None = None)
 @router.get("/{id}/replies.xlsx")
 async def download_replies(page: CurrentPage, id: str) -> Response:
     notice = await _read_all_replies(page, id)
+    editions = await with_originals(page.api, await page.api.circulars.get(notice.about_id))
     content = await asyncio.to_thread(
-        replies_workbook, notice.questions, notice.items, page.site.zone
+        replies_workbook,
+        notice.questions,
+        notice.items,
+        page.site.zone,
+        passed_on_until(page, editions),
     )
     name = _workbook_name(pgettext("reply sheet", "Reply slip"), notice)
     return page.download(content, name, XLSX)

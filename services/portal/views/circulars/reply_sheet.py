@@ -1,6 +1,7 @@
 """The replies to a circular as an Excel workbook."""
 
 from collections.abc import Iterator, Mapping, Sequence
+from datetime import datetime
 from decimal import Decimal
 from zoneinfo import ZoneInfo
 
@@ -12,11 +13,15 @@ from shared.slips.file_names import ReplyFileNames
 
 
 def replies_workbook(
-    questions: Sequence[ReplyFormQuestion], members: Sequence[MemberReply], zone: ZoneInfo
+    questions: Sequence[ReplyFormQuestion],
+    members: Sequence[MemberReply],
+    zone: ZoneInfo,
+    passed_on_until: datetime | None,
 ) -> bytes:
     """Write a row for each person or comment, and one for each member that has not replied.
 
     Files have the names that they have in the ZIP archive.
+    Replies from after ``passed_on_until`` are marked, so that they can be passed on in a second batch.
     """
     headings = [
         pgettext("reply sheet", "Unit"),
@@ -25,7 +30,11 @@ def replies_workbook(
         pgettext("reply sheet", "Status"),
     ]
     file_names = ReplyFileNames([question.as_slip_question() for question in questions])
-    rows = (row for member in members for row in _rows(questions, member, zone, file_names))
+    rows = (
+        row
+        for member in members
+        for row in _rows(questions, member, zone, file_names, _status(member, passed_on_until))
+    )
     return as_xlsx(headings, rows, wide=1)
 
 
@@ -34,10 +43,10 @@ def _rows(
     member: MemberReply,
     zone: ZoneInfo,
     file_names: ReplyFileNames,
+    status: str,
 ) -> Iterator[list[object]]:
     """Yield a row for each row of a member's reply, or a single row without answers if it has not replied."""
     reply = member.reply
-    status = _status(member)
     if reply is None:
         yield [member.legal_name_zh, *(None for _question in questions), None, status]
         return
@@ -68,7 +77,7 @@ def _cell(
     return Decimal(answer) if question.kind == "decimal" else answer
 
 
-def _status(member: MemberReply) -> str:
+def _status(member: MemberReply, passed_on_until: datetime | None) -> str:
     reply = member.reply
     remarks = []
     if member.has_left:
@@ -81,4 +90,6 @@ def _status(member: MemberReply) -> str:
         remarks.append(pgettext("reply sheet", "not confirmed since the correction"))
     if reply and reply.by_office:
         remarks.append(pgettext("reply sheet", "entered by the office"))
+    if reply and passed_on_until and reply.answered_at > passed_on_until:
+        remarks.append(_("Newer than what was passed on"))
     return " · ".join(remarks)

@@ -11,6 +11,7 @@ TASKS = {
     "ballot.lost_votes": _lp("task", "Votes may be lost: ask members to check theirs"),
     "ballot.voting_term": _lp("task", "Cast your vote"),
     "circular.acknowledgement_term": _lp("task", "Confirm receipt"),
+    "circular.late_correction": _lp("task", "Confirm receipt"),
     "circular.reply": _lp("task", "Return the reply form"),
     "conflict_of_interest": _lp("task", "Check a possible conflict of interest"),
     "deletion_request": _lp("task", "Answer a deletion request"),

@@ -18,7 +18,7 @@ MAX_NEWS = 5
 FOLDED_AFTER = timedelta(days=14)
 _ANSWERS_TO_CIRCULARS = ("circular.reply", "circular.acknowledgement_term")
 NEW_SUBMISSION = "violation.new_submission"
-_REGISTER_CHECKS = ("succession", "listed_departure")
+_NEVER_OVERDUE = ("succession", "listed_departure", "circular.late_correction")
 _MATTERS = ("dsp_", "rpt_", "cas_", "ins_", "asm_")
 
 CALLS_TO_ACT = (
@@ -94,7 +94,7 @@ def task_of(due: AgendaDeadline) -> Task:
 
     has_no_deadline = due.then == "second_officer" or due.rule in (
         NEW_SUBMISSION,
-        *_REGISTER_CHECKS,
+        *_NEVER_OVERDUE,
     )
     return Task(
         path_of(due.url),
@@ -102,7 +102,7 @@ def task_of(due: AgendaDeadline) -> Task:
         due.title,
         # ``then`` also marks two states: awaiting a second officer's approval, and overdue (``WAITING``).
         due_on=None if has_no_deadline else due.due_on,
-        is_overdue=due.then == WAITING and due.rule not in _REGISTER_CHECKS,
+        is_overdue=due.then == WAITING and due.rule not in _NEVER_OVERDUE,
         is_waiting=not is_mine,
         who_can=barred[0].who_can if barred else None,
         members=tuple(member.name for member in due.members),

@@ -86,7 +86,10 @@ class _ListReader:
             return None
 
         agenda = await self._call("deadlines", self._page.api.member_record.deadlines(service))
-        return agenda.items if agenda else None
+        if agenda is None:
+            return None
+        # Confirming a correction that was sent after the deadline is a task, but the member is not late with it.
+        return [due for due in agenda.items if due.rule != "circular.late_correction"]
 
     async def _call[T](self, name: str, call: Awaitable[T]) -> T | None:
         optional = OptionalCalls()

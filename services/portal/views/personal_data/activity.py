@@ -108,7 +108,7 @@ _LABELS = {
     "vote cast_vote": _lp("activity", "Voted"),
     "promulgate_proposal": _lp("activity", "Published an amendment"),
     # Circulars and messages
-    "draft_circular edit_circular add_circular_document delete_circular_document correct_circular": _lp(
+    "draft_circular edit_circular add_circular_document delete_circular_document correct_circular copy_circular": _lp(
         "activity", "Drafted a circular"
     ),
     "discard_circular": _lp("activity", "Discarded a draft circular"),
@@ -125,11 +125,12 @@ _LABELS = {
         "activity", "Changed the e-mail address for messages"
     ),
     "enter_reply enter_reply_file": _lp("activity", "Entered a member’s reply"),
+    "enter_acknowledgement": _lp("activity", "Entered a member’s confirmation of receipt"),
     "enable_receiver": _lp("activity", "Re-enabled a member’s e-mail address or webhook"),
     "report_mailbox": _lp("activity", "Reported the state of a mailbox"),
     "forward_replies": _lp("activity", "Passed on the replies to a circular"),
     "enter_petition": _lp("activity", "Entered a member’s request"),
-    "mark_petition_in_error mark_forwarding_in_error": _lp(
+    "mark_petition_in_error mark_forwarding_in_error remove_acknowledgement": _lp(
         "activity", "Marked a record as entered in error"
     ),
     "forward_petitions": _lp("activity", "Passed on a question or request"),

@@ -6,6 +6,7 @@ from typing import Any
 
 import pytest
 import pytest_asyncio
+from lxml import html
 
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
@@ -118,3 +119,39 @@ async def test_a_correction_of_a_circular_for_information_asks_for_nothing(
 
     assert not (await correction_of(secretary, original))["acknowledgement_required"]
     assert MOVES not in page
+
+
+async def test_a_draft_with_a_past_date_says_so_when_it_is_saved(secretary: PortalClient) -> None:
+    draft = await secretary.api.post(
+        "/v1/circulars", a_circular(acknowledgement_required=True), 201
+    )
+    form = f"{page_of(draft)}/change"
+
+    pages = [
+        await secretary.complete(form, {"acknowledge_by": await in_days(secretary, days)})
+        for days in (-1, 0)
+    ]
+
+    assert ["Change it before sending" in page for page in pages] == [True, False]
+
+
+async def test_home_asks_to_confirm_a_late_correction_and_does_not_call_it_overdue(
+    suite: Suite, secretary: PortalClient
+) -> None:
+    title = "关于会议地点的通知"
+    original = await issued(
+        secretary, title={"zh": title}, acknowledge_by=await in_days(secretary, 1)
+    )
+    await suite.advance(3)
+    (unit,) = await secretary.api.list_all("/v1/members")
+    member, record = PortalClient.of_unit(suite, unit["id"]), f"/members/{unit['id']}/record"
+    overdue_with_original = (await member.text(record)).count("Overdue")
+
+    await secretary.api.act(await secretary.api.act(original, "correction", {}, 201), "issue")
+
+    home = html.fromstring(await member.html("/"))
+
+    rows = (row.text_content() for row in home.find_class("row"))
+    (task,) = (text for text in rows if title in text and "Confirm receipt" in text)
+    assert "Overdue" not in task
+    assert (await member.text(record)).count("Overdue") == overdue_with_original - 1

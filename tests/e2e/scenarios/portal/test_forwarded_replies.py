@@ -1,13 +1,18 @@
 """What the pages say about replies that go to a department (Art. 19)."""
 
+from io import BytesIO
+from zipfile import ZipFile
+
 import pytest
 import pytest_asyncio
 from lxml import html
 
+from deploy.demo.caller import if_match, path_of
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
 from tests.support.notifications.consultations import forward_replies, replied_consultation
 from tests.support.pages.portal_client import PortalClient, page_of
+from tests.support.requests.world import a_circular, a_mandate
 from tests.support.scenario import association
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -92,6 +97,73 @@ async def test_a_reply_from_after_the_forwarding_is_not_shown_as_passed_on(suite
     assert [LATE_BADGE in table for table in tables] == [True, True]
 
 
+async def corrected(scenario, path, *units):
+    """Send a correction to these members, and return its API path."""
+    secretary = scenario.with_role(Role.SECRETARY)
+    draft = await secretary.act(await secretary.get(path), "correction", {}, 201)
+    content = a_circular(audience={"kind": "members", "members": list(units)})
+    edited = await secretary.request(
+        "PUT", f"{path_of(draft)}/draft", content, headers=if_match(draft), expect=200
+    )
+    return path_of(await secretary.act(edited.json(), "issue"))
+
+
+async def test_a_member_sees_on_a_correction_that_its_new_reply_was_not_passed_on(suite, scenario):
+    path = await replied_consultation(scenario)
+    await forward_replies(scenario, path, "通信管理局")
+    correction = await corrected(scenario, path, scenario.units[0])
+    await change_reply(scenario, correction)
+
+    pages, _ = await pages_with_the_reply(suite, scenario, correction)
+
+    assert ["Passed on to 通信管理局" in page and NOT_INCLUDED in page for page in pages] == [
+        True,
+        True,
+    ]
+
+
+async def test_a_member_that_only_the_correction_reached_can_open_it(suite, scenario):
+    path = await replied_consultation(scenario)
+    await forward_replies(scenario, path, "通信管理局")
+    correction = await corrected(scenario, path, scenario.units[1])
+
+    page = await PortalClient.of_unit(suite, scenario.units[1]).html(correction.removeprefix("/v1"))
+
+    assert "Passed on to" not in page
+
+
+@pytest.mark.parametrize("is_addressed", [True, False])
+async def test_only_a_recipient_of_the_correction_is_sent_to_it(suite, scenario, is_addressed):
+    path = await replied_consultation(scenario)
+    correction = await corrected(scenario, path, scenario.units[0 if is_addressed else 1])
+
+    pages, _ = await pages_with_the_reply(suite, scenario, path)
+
+    for page in pages:
+        assert (correction.removeprefix("/v1") in page) is is_addressed
+        assert ("does not concern your organization" in page) is not is_addressed
+
+
+@pytest.mark.parametrize(("changes", "is_marked"), [({}, False), ({"q0": "同意。"}, True)])
+async def test_the_excel_file_marks_a_reply_only_if_it_has_changed(
+    suite, scenario, changes, is_marked
+):
+    path = await replied_consultation(scenario)
+    await forward_replies(scenario, path, "通信管理局")
+    notice_id = await notice_id_of(scenario, path)
+    await PortalClient.of_unit(suite, scenario.units[0]).complete(
+        f"/inbox/{notice_id}/reply", changes
+    )
+
+    secretary = PortalClient(suite, "secretary", Role.SECRETARY)
+    workbook = await secretary.download(f"/en/notices/{notice_id}/replies.xlsx")
+
+    with ZipFile(BytesIO(workbook)) as parts:
+        assert (
+            any(LATE_BADGE.encode() in parts.read(name) for name in parts.namelist()) is is_marked
+        )
+
+
 async def test_a_forwarding_that_is_recorded_later_ends_with_its_day(suite, scenario):
     path = await replied_consultation(scenario)
     sending = {"department": "通信管理局", "sent_on": await scenario.today(), "receipt": "收文7号"}
@@ -124,3 +196,17 @@ async def test_another_member_is_told_that_the_circular_may_not_be_for_it(suite,
         assert "This circular may not be addressed to your organization." in page
         assert "your permissions there" not in page
         assert "Switch organization" not in page
+
+
+@pytest.mark.parametrize(("scope", "is_told"), [("circulars", False), ("cases", True)])
+async def test_a_non_recipient_is_told_to_get_permissions_only_if_it_cannot_read_circulars(
+    suite, scenario, scope, is_told
+):
+    unit = scenario.units[1]
+    mandate = a_mandate(f"clerk for {scope}", scopes=[scope])
+    await scenario.unit(1).post(f"/v1/members/{unit}/representatives", mandate, 201)
+    sent = (await replied_consultation(scenario)).removeprefix("/v1")
+
+    page = await PortalClient(suite, f"clerk for {scope}", member=unit).get_page(sent)
+
+    assert ("Need more permissions?" in page.text) is is_told

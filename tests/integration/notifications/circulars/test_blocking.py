@@ -12,6 +12,7 @@ from shared.contracts.cases import ResultPublished
 from shared.contracts.notifications import CircularBlocked
 from shared.kernel.actor import Role
 from shared.service.declaration import Service
+from tests.integration.notifications.circulars.reply_forms import ReplyForm
 from tests.support.membership.rulebooks import single_registrar_rulebook
 from tests.support.notifications.circulars import a_circular
 from tests.support.notifications.notice_events import example_event
@@ -194,3 +195,22 @@ async def test_a_replayed_response_omits_the_blocked_text_of_a_result_sent_to_mi
 
     replayed = await office.secretary.post(path, expect=201, headers=headers)
     assert replayed["body"] == (await office.secretary.get(path_of(copy)))["body"]
+
+
+@pytest.mark.parametrize("is_drafted_first", [False, True])
+async def test_a_draft_correction_does_not_get_the_english_placeholder(
+    office: NotificationsOffice, is_drafted_first: bool
+) -> None:
+    await office.add_member()
+    wrong = await ReplyForm.issue(office, None)
+
+    if is_drafted_first:
+        draft = await office.act(wrong.circular, "/correction", expect=201)
+    await wrong.withdraw()
+    if not is_drafted_first:
+        draft = await office.act(
+            await office.secretary.get(path_of(wrong.circular)), "/correction", expect=201
+        )
+
+    body = (await office.secretary.get(path_of(draft)))["body"]
+    assert ("已撤回" in body["zh"], body["en"]) == (True, None)

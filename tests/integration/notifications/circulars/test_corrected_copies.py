@@ -106,3 +106,12 @@ async def test_a_correction_of_the_copy_is_replaced_too(original, copy, missed):
 
     assert (await copy.notice_of(missed))["corrected_by"] == second_copy.circular["id"]
     assert (await second_copy.notice_of(missed))["corrected_by"] == correction.circular["id"]
+
+
+async def test_the_preview_names_a_dropped_reply_to_the_copy(office, original, copy, missed):
+    await copy.reply(missed, ANSWER)
+
+    correction = await draft_correction(original, audience=to_sector(SECTORS[1]))
+
+    (dropped,) = (await office.secretary.get(f"{path_of(correction)}/preview"))["dropped_replies"]
+    assert dropped["member_id"] == missed

@@ -102,7 +102,8 @@ async def test_a_closed_reply_stays_closed_and_its_confirmation_is_not_overdue(
 
     notice = await correction.notice_of(unit)
     assert (notice["allowed_actions"], notice["is_overdue"]) == (["read", "acknowledgement"], False)
-    assert not (await office.as_member(unit).get("/v1/notifications-agenda?overdue=true"))["items"]
+    agenda = await office.as_member(unit).get("/v1/notifications-agenda?overdue=true")
+    assert [due["rule"] for due in agenda["items"]] == ["circular.late_correction"]
 
 
 async def test_a_member_that_never_replied_stays_overdue(office, unit, original):

@@ -165,7 +165,7 @@ async def test_the_only_action_on_an_issued_circular_is_a_correction(
 ) -> None:
     await office.add_member()
     issued = await office.issue()
-    assert issued["allowed_actions"] == ["correction", "blocking"]
+    assert issued["allowed_actions"] == ["correction", "blocking", "copy"]
     for act in ("/unscheduling", "/issue", "/discarding"):
         refused = await office.secretary.request(
             "POST", path_of(issued) + act, headers=if_match(issued)

@@ -67,3 +67,24 @@ async def test_an_entered_reply_leaves_the_members_own_acknowledgement(
         True,
     )
     assert not (await receipt_of(form))["acknowledged_by_office"]
+
+
+async def test_an_unchanged_reply_keeps_its_time_and_its_author(form: ReplyForm, unit: str) -> None:
+    await form.reply(unit, ANSWER)
+    first = (await form.notice_of(unit))["reply"]
+
+    await form.enter(unit, ANSWER)
+
+    assert (await form.notice_of(unit))["reply"] == first
+
+
+async def test_entering_a_carried_reply_unchanged_confirms_the_correction(
+    form: ReplyForm, unit: str
+) -> None:
+    await form.reply(unit, ANSWER)
+    correction = await form.correct()
+
+    await correction.enter(unit, ANSWER)
+
+    receipt = await receipt_of(correction)
+    assert (receipt["acknowledged_by_office"], receipt["read_at"]) == (True, None)

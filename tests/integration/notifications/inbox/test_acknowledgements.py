@@ -122,11 +122,24 @@ async def test_the_secretary_can_set_the_acknowledgement_deadline(
     day = today + timedelta(days=40)
     circular = await office.issue(acknowledge_by=f"{day}")
     assert (await _listed(office, circular))["acknowledge_by"]["on"] == f"{day}"
-    late = await office.draft(acknowledge_by=f"{today}")
+    late = await office.draft(acknowledge_by=f"{today - timedelta(days=1)}")
     answer = await office.secretary.request(
         "POST", f"{path_of(late)}/issue", headers=if_match(late)
     )
     assert status_and_code(answer) == (422, "acknowledge_by_too_early")
+
+
+async def test_a_circular_can_be_due_on_the_day_that_it_is_sent(
+    office: NotificationsOffice,
+) -> None:
+    await office.add_member()
+    async with office.database.begin() as tx:
+        today = tx.today
+
+    circular = await office.issue(acknowledge_by=f"{today}")
+
+    assert circular["due_on_as_issued"] == f"{today}"
+    assert await office.scalar("SELECT remind_on FROM circulars") > today
 
 
 async def test_the_counts_cover_all_pages(office: NotificationsOffice) -> None:

@@ -73,7 +73,14 @@ def test_allowed_actions_of_each_status() -> None:
     assert {status.value: CIRCULAR.allowed(status) for status in CircularStatus} == {
         "draft": ["draft", "scheduling", "issue", "discarding"],
         "scheduled": ["scheduling", "unscheduling", "issue"],
-        "issued": ["correction", "reminder", "blocking", "forwarding", "forwarding-in-error"],
+        "issued": [
+            "correction",
+            "reminder",
+            "blocking",
+            "forwarding",
+            "forwarding-in-error",
+            "copy",
+        ],
         "discarded": [],
     }
 
@@ -261,7 +268,7 @@ def test_blocking_the_text_of_a_scheduled_circular_reverts_it_to_a_draft() -> No
 def test_second_open_correction_is_refused() -> None:
     circular = issued()
     circular.open_correction("cir_2", NOW, ZONE)
-    assert circular.allowed_actions({"secretary"}) == ["reminder", "blocking"]
+    assert circular.allowed_actions({"secretary"}) == ["reminder", "blocking", "copy"]
     with pytest.raises(CorrectionOpen) as refused:
         circular.open_correction("cir_3", NOW, ZONE)
     assert refused.value.facts == {"correction_id": "cir_2"}
