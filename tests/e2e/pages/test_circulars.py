@@ -7,10 +7,9 @@ import pytest
 from deploy.demo.caller import path_of
 from deploy.demo.member_list import invented_member_list
 from services.portal.views.circulars import (
-    acknowledgements,
+    addressees,
     circulars,
     drafting,
-    emails,
     inbox,
     notices,
 )
@@ -23,10 +22,9 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 ROUTERS = [
     drafting.router,
-    emails.router,
     circulars.router,
     notices.router,
-    acknowledgements.router,
+    addressees.router,
     inbox.router,
 ]
 NEED_A_MAIL_SERVER = dict.fromkeys(

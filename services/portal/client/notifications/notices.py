@@ -54,6 +54,7 @@ class Addressee(Named):
 class MemberReceipt(Model):
     """A circular that was sent to a member, with what the member has done about it."""
 
+    notice_id: str
     circular_id: str
     title: Text
     issued_at: datetime

@@ -3,10 +3,9 @@
 from fastapi import APIRouter
 
 from services.portal.views.circulars import (
-    acknowledgements,
+    addressees,
     circulars,
     drafting,
-    emails,
     forwarding,
     inbox,
     notices,
@@ -14,10 +13,9 @@ from services.portal.views.circulars import (
 
 ROUTERS: list[APIRouter] = [
     drafting.router,
-    emails.router,
     forwarding.router,
     circulars.router,
     notices.router,
-    acknowledgements.router,
+    addressees.router,
     inbox.router,
 ]

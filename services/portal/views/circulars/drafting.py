@@ -64,6 +64,11 @@ DETACH = ActionTexts(
     _l("You can attach the file again until the circular is sent."),
     _l("The attachment has been removed."),
 )
+SEND_TEST = ActionTexts(
+    _l("Send me a test"),
+    _l("You get the e-mail that members will get, marked as a test. Nobody else does."),
+    _l("The test is on its way to your own e-mail address."),
+)
 
 
 class AttachForm(Form):
@@ -194,6 +199,18 @@ async def remove_attachment(page: CurrentPage, id: str, document_id: str) -> Res
             await api.circulars.remove_document(id, document_id)
             return page.redirect(f"circulars/{id}", DETACH.done)
     return await render_file_form(page, form, DETACH, circular, document_id)
+
+
+@router.api_route("/{id}/test-email", methods=FORM)
+async def send_test(page: CurrentPage, id: str) -> Response:
+    circular = await page.api.circulars.get(id)
+    form = await page.form(Form, circular, "issue")
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.circulars.send_test(id)
+            return page.redirect(f"circulars/{id}", SEND_TEST.done)
+
+    return await page.render_form(form, SEND_TEST, back_to(circular))
 
 
 def back_to(circular: Circular) -> Back:

@@ -1,4 +1,4 @@
-"""The forms with which a secretary records, or removes, a confirmation of receipt that came by phone or post."""
+"""What a secretary does for one addressee that rings or writes: confirm its receipt, or send its e-mail again."""
 
 import re
 from http import HTTPStatus
@@ -6,13 +6,13 @@ from http import HTTPStatus
 from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
-from services.portal.client.notifications.notices import Receipts
+from services.portal.client.notifications.notices import CIRCULAR_ISSUED, Receipts
 from services.portal.web.forms import FORM, ActionTexts, Form
 from services.portal.web.i18n import _l
 from services.portal.web.page import Back, CurrentPage, Page
 from shared.kernel.ids import id_pattern
 
-router = APIRouter(prefix="/notices/{id}/acknowledgements/{member_id}")
+router = APIRouter(prefix="/notices/{id}")
 
 ENTER = ActionTexts(
     _l("Enter a confirmation"),
@@ -30,30 +30,56 @@ REMOVE = ActionTexts(
     ),
     _l("The confirmation has been removed."),
 )
+RESEND = ActionTexts(
+    _l("Send the e-mail again"),
+    _l(
+        "It goes to the member’s present contact address, and to its representatives. "
+        "If that address is wrong, have it corrected first."
+    ),
+    _l("The e-mail is on its way. If it does not arrive, ask the member to check its spam folder."),
+)
 
 
-@router.api_route("", methods=FORM)
+@router.api_route("/acknowledgements/{member_id}", methods=FORM)
 async def enter_acknowledgement(page: CurrentPage, id: str, member_id: str) -> Response:
     notice = await _notice_to(page, id, member_id)
     form = await page.form(Form)
     if await form.is_valid():
         with form.sending() as api:
             await api.notices.enter_acknowledgement(id, member_id)
-            return page.redirect(f"circulars/{notice.about_id}?status=unanswered", ENTER.done)
+            return page.redirect(f"{_path_of(notice)}?status=unanswered", ENTER.done)
 
     return await _render_form(page, form, ENTER, notice)
 
 
-@router.api_route("/removal", methods=FORM)
+@router.api_route("/acknowledgements/{member_id}/removal", methods=FORM)
 async def remove_acknowledgement(page: CurrentPage, id: str, member_id: str) -> Response:
     notice = await _notice_to(page, id, member_id)
     form = await page.form(Form)
     if await form.is_valid():
         with form.sending() as api:
             await api.notices.remove_acknowledgement(id, member_id)
-            return page.redirect(f"circulars/{notice.about_id}?status=unanswered", REMOVE.done)
+            return page.redirect(f"{_path_of(notice)}?status=unanswered", REMOVE.done)
 
     return await _render_form(page, form, REMOVE, notice)
+
+
+@router.api_route("/email/{member_id}", methods=FORM)
+async def resend_email(page: CurrentPage, id: str, member_id: str) -> Response:
+    notice = await _notice_to(page, id, member_id)
+    form = await page.form(Form)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.notices.resend(id, member_id)
+            return page.redirect(_path_of(notice), RESEND.done)
+
+    return await _render_form(page, form, RESEND, notice)
+
+
+def _path_of(notice: Receipts) -> str:
+    return (
+        f"circulars/{notice.about_id}" if notice.kind == CIRCULAR_ISSUED else f"notices/{notice.id}"
+    )
 
 
 async def _notice_to(page: Page, id: str, member_id: str) -> Receipts:
@@ -66,7 +92,7 @@ async def _notice_to(page: Page, id: str, member_id: str) -> Receipts:
 
 
 async def _render_form(page: Page, form: Form, action: ActionTexts, notice: Receipts) -> Response:
-    back = Back(f"circulars/{notice.about_id}", notice.title)
+    back = Back(_path_of(notice), notice.title)
     return await page.render_form(
-        form, action, back, "notices/acknowledgement.html", member=notice.items[0]
+        form, action, back, "notices/addressee.html", member=notice.items[0]
     )
