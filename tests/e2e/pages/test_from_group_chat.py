@@ -8,37 +8,16 @@ from playwright.async_api import Browser, expect
 from deploy.demo.caller import Caller
 from services.portal.sign_in import ACCESS_TOKEN_COOKIE
 from shared.kernel.actor import Role
-from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
 from tests.support.notifications.circulars import wait_until_circular_reaches
 from tests.support.pages.audit import PHONE_SCREEN
+from tests.support.pages.first_member import ADDRESS, admit_a_member
 from tests.support.pages.guests import Guest, guest_of_new_installation
 from tests.support.pages.portal_client import page_of
 from tests.support.postgres import TestPostgres
 from tests.support.requests.world import a_circular
 
 TITLE = "关于召开会员大会的通知"
-ADDRESS = "wang@unit.example"
-APPLICATION = {
-    "identifier": "91110108QTY458N227",
-    "accepts_rules": True,
-    "particulars": {
-        "legal_name_zh": "北京示例网络科技有限公司",
-        "sectors": ["application_service"],
-        "legal_representative": "王芳",
-        "contact_email": "office@unit.example",
-    },
-}
-
-
-async def admit_a_member(suite: Suite) -> None:
-    applicant = Caller(suite.http, suite.issuer.token(sub=ADDRESS))
-    registrar = Caller(
-        suite.http, suite.issuer.token(sub="registrar@unit.example", roles=[Role.REGISTRAR])
-    )
-    application = await applicant.post("/v1/applications", APPLICATION, 201)
-    await registrar.act(application, "approval")
-    await applicant.act(application, "instrument")
 
 
 async def copied_text(browser: Browser, they: Guest, token: str, path: str) -> str:
@@ -55,7 +34,6 @@ async def copied_text(browser: Browser, they: Guest, token: str, path: str) -> s
 
 
 async def sign_in_by_mail(they: Guest) -> None:
-    await they.follow("登录")
     await they.page.fill('[name="address"]', ADDRESS)
     await they.click(they.page.locator("button").first)
     await they.type_code(they.mails.latest_code(ADDRESS))

@@ -12,6 +12,7 @@ from playwright.async_api import expect
 
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
+from tests.support.pages.browser import TAKE_PHOTO
 from tests.support.pages.html_form import HtmlForm
 from tests.support.pages.portal_client import PortalClient, page_of, text_of
 
@@ -34,15 +35,6 @@ DRAFT = {
     **{f"{row}-{name}": value for row, fields in ROWS.items() for name, value in fields.items()},
 }
 DONE = {"q0": "已完成", "q3": "010-1234", "rows-0-q4": "王敏"}
-TAKE_PHOTO = """async (input, page) => {
-  const canvas = Object.assign(document.createElement("canvas"), { width: 800, height: 600 });
-  Object.assign(canvas.getContext("2d"), { fillStyle: "white" }).fillText(page, 50, 50);
-  const photo = await new Promise((done) => canvas.toBlob(done, "image/jpeg"));
-  const files = new DataTransfer();
-  files.items.add(new File([photo, new Uint8Array(12 * 2 ** 20 + page)], "image.jpg", photo));
-  input.files = files.files;
-  input.dispatchEvent(new Event("change", { bubbles: true }));
-}"""
 
 
 @pytest.fixture

@@ -29,6 +29,17 @@ NO_BACKGROUND_NETWORK = (
 NO_GPU = "--disable-gpu"
 """Flag that disables software GPU emulation, which would take a sixth of Chromium's time."""
 
+TAKE_PHOTO = """async (input, page) => {
+  const canvas = Object.assign(document.createElement("canvas"), { width: 800, height: 600 });
+  Object.assign(canvas.getContext("2d"), { fillStyle: "white" }).fillText(page, 50, 50);
+  const photo = await new Promise((done) => canvas.toBlob(done, "image/jpeg"));
+  const files = new DataTransfer();
+  files.items.add(new File([photo, new Uint8Array(12 * 2 ** 20 + page)], "image.jpg", photo));
+  input.files = files.files;
+  input.dispatchEvent(new Event("change", { bubbles: true }));
+}"""
+"""Script that puts a 12 MB photo of a numbered page into a file input, as a phone's camera does."""
+
 EXPECT_MS = 30_000
 """How long ``expect`` waits. A busy machine can need more than its default of five seconds."""
 

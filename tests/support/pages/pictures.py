@@ -3,6 +3,8 @@
 import asyncio
 from collections.abc import Mapping
 from dataclasses import dataclass
+from datetime import date
+from email import message_from_bytes, policy
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -13,8 +15,12 @@ from deploy.demo.meeting import INVITATION
 from deploy.postgres.server import EmbeddedPostgres
 from deploy.trial.demo_runner import fill_example
 from deploy.trial.suite import EmbeddedSuite, prepare, serving
+from services.notifications.mail.domain.contents import MailedCircular, circular_content
+from services.notifications.notices.domain.notice import Wording
 from services.portal.web.templating import PORTAL
 from shared import logs
+from shared.emails.layout import EmailLayout
+from shared.kernel.association import Association, SenderIdentity
 from tests.support.pages.browser import chromium
 
 FOLDER = Path("docs/pictures")
@@ -58,6 +64,18 @@ HELP_SCREENSHOTS = {
     "ballot": Screenshot("secretary", "/try/recount", ".page-header", ".count-panel"),
     "member": Screenshot("member-a", "/", width=PHONE, height=780),
 }
+MAILED_CIRCULAR = MailedCircular(
+    title=Wording("关于召开2027年会员大会的通知", None),
+    body=Wording(
+        "各成员单位：\n协会定于3月15日召开会员大会，日程如下：\n"
+        "时间\t内容\t地点\n9:00\t审议年度工作报告\t会议厅\n11:00\t选举理事\t会议厅\n特此通知。",
+        None,
+    ),
+    attachments=("年度工作报告（草案）.pdf",),
+    questions=("是否参加", "姓名", "职务"),
+    due_on=date(2027, 3, 8),
+    number="云网协〔2027〕3号",
+)
 
 
 async def take(page: Page, url: str, language: str, shot: Screenshot, file: Path) -> None:
@@ -84,6 +102,15 @@ async def take_reference(page: Page, url: str) -> None:
     await page.screenshot(path=FOLDER / "reference.png")
 
 
+async def take_email(page: Page) -> None:
+    sender = SenderIdentity("office@association.example", Association("云川市互联网行业协会"))
+    content = EmailLayout(circular_content(MAILED_CIRCULAR, date(2027, 3, 1)), sender).render()
+    html = message_from_bytes(content, policy=policy.default).get_body(("html",))
+    await page.set_viewport_size({"width": PHONE, "height": 400})
+    await page.set_content(html.get_content())
+    await page.screenshot(path=FOLDER / "email.png", full_page=True)
+
+
 async def _edge(page: Page, selector: str, side: str) -> float:
     element = page.locator(selector).first
     return float(await element.evaluate(f"node => node.getBoundingClientRect().{side}"))
@@ -108,6 +135,7 @@ async def take_pictures(suite: EmbeddedSuite) -> None:
 
         async with chromium() as browser:
             await take_reference(await browser.new_page(bypass_csp=True), suite.url)
+            await take_email(await browser.new_page())
 
         for language in SUFFIXES:
             await take_in_language(suite.url, language)
