@@ -117,9 +117,11 @@ _COUNTS = {
     "five": 5,
 }
 _MAXIMUM = re.compile(
-    r"(?:[最至]多可?|[限可任请]|(?=选择?1[-~～至]))选择?(?:1[-~～至])?(\d+|\w)[项个人名位家](?!月|[及或]?以上)"
-    r"|[最至]多(\d+|\w)项"
-    r"|(?:select|choose|tick|pick) (?:up to|at most) (\w+)",
+    # 至少请选2项 is a minimum, and 各限选2项 or 每天最多选2项 limits only a part of the options.
+    r"(?<![少各多可])(?<!每.)(?:(?:[最至]多|限)可?|[可任请]|(?=选择?1[-~至]))勾?选择? ?(?:1[-~至])?(\d+|\w) ?[项个人名位家]"
+    r"(?!月|[及或]?(?:以上|更多))"
+    r"|(?<!\w)(?:[最至]多|不超过|限) ?(\d+|\w) ?[项个人名位家](?!\w)"
+    r"|(?:select|choose|tick|pick|[,(]) ?(?:up to|at most) (\w+)",
     re.IGNORECASE,
 )
 _FORBIDS_MULTIPLE = re.compile(

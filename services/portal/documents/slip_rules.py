@@ -13,16 +13,16 @@ def requirement_of(question: ReplyFormQuestion) -> str:
     return _("required") if question.required else ""
 
 
-def limit_of(question: ReplyFormQuestion) -> str:
-    """Say how many options or files a question takes, unless it has no limit or its own text says so."""
+def limit_of(question: ReplyFormQuestion, *, always: bool = False) -> str:
+    """Say how many options or files a question takes. Unless ``always``, do not repeat what its own text says."""
     if not question.max_answers:
         return ""
     if question.kind == "file":
         return _("up to %(count)d files", count=question.max_answers)
-    if question.max_answers == stated_maximum(question.text):
+    if not always and question.max_answers == stated_maximum(question.text):
         return ""
     return _("choose up to %(count)d", count=question.max_answers)
 
 
-def rules_of(question: ReplyFormQuestion) -> str:
-    return _("; ").join(filter(None, [requirement_of(question), limit_of(question)]))
+def rules_of(question: ReplyFormQuestion, *, always: bool = False) -> str:
+    return _("; ").join(filter(None, [requirement_of(question), limit_of(question, always=always)]))

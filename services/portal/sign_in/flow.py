@@ -146,13 +146,11 @@ class SignInFlow:
 
         if needs_visitor and state.purpose is Purpose.RECOVERY:
             return await self._ask_provider(request, to, Purpose.INTERACTIVE)
-        if error:
+        if error or "code" not in query:
             return self._handle_refusal(
-                state.purpose, to, error, query.get("error_description", "")
+                state.purpose, to, error or "no_code", query.get("error_description", "")
             )
-        if "code" in query:
-            return await self._sign_in(request, state.purpose, attempt.verifier, to)
-        return self._cookies.return_without_token(to)
+        return await self._sign_in(request, state.purpose, attempt.verifier, to)
 
     async def _without_attempt(self, request: Request, state: State) -> Response:
         """Handle a response that matches no attempt, as after a bookmark, in another browser, or after signing out.
@@ -243,8 +241,8 @@ class SignInFlow:
     def _handle_refusal(
         self, purpose: Purpose, to: str, error: str, description: str = ""
     ) -> Response:
-        """Log a refusal and give up, unless it only says that the visitor would have to do something."""
-        if error == "login_required" or (purpose is Purpose.RENEWAL and error in NEEDS_INTERACTION):
+        """Log a refusal and give up, unless it only says that a renewal needs the visitor to do something."""
+        if purpose is Purpose.RENEWAL and (error == "login_required" or error in NEEDS_INTERACTION):
             return self._cookies.return_without_token(to)
 
         reason = f"{error}: {description}" if description else error

@@ -130,7 +130,13 @@ async def assert_only_circulars_open_without_a_code(they, other_notice):
         await they.page.goto(f"{they.url}/zh{path}")
         assert they.page.url == f"{they.url}/zh{path}"
 
-    for path in ("/", "/petitions", "/violation-cases", f"/inbox/{other_notice['id']}"):
+    for path in (
+        "/",
+        "/proposals",
+        "/petitions",
+        "/violation-cases",
+        f"/inbox/{other_notice['id']}",
+    ):
         await they.page.goto(f"{they.url}/zh{path}")
         await expect(they.page.locator('[name="address"]')).to_have_value(ADDRESS)
     await they.keep_snapshot("code form on a remembered device")

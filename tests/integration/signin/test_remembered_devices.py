@@ -143,10 +143,19 @@ async def test_it_is_revoked_when_another_person_signs_in_on_it(office, phone):
     assert await token_for(copy) is None
 
 
-async def test_it_stays_when_its_owner_signs_in_without_a_new_tick(office, phone):
+@pytest.mark.parametrize("address", [REPRESENTATIVE, "qian@unit.example"])
+async def test_the_box_is_ticked_only_for_the_owner_of_the_device(phone, address):
+    form = await phone.send("POST", address=address)
+
+    assert ('name="remember" checked' in form.text) is (address == REPRESENTATIVE)
+
+
+async def test_it_is_revoked_when_its_owner_unticks_the_box(office, phone):
+    copy = copy_of(office, phone)
+
     await sign_in(office, phone)
 
-    assert await token_for(phone)
+    assert await token_for(copy) is None
 
 
 async def test_ticking_the_box_again_replaces_its_cookie(office, phone):

@@ -67,15 +67,15 @@ class Mailroom:
 
     async def queue_circular(self, **changes: Any) -> dict[str, Any]:
         circular = await self.office.issue(**changes)
-        await self._queue_emails()
+        await self.queue_emails()
         return circular
 
     async def queue_notice(self, event: Event) -> None:
         received = envelope(event, id=new_id("evt"), sequence=1, time=self.office.register.now)
         await consume_events(self.office.database, self.office.service.handlers, [received])
-        await self._queue_emails()
+        await self.queue_emails()
 
-    async def _queue_emails(self) -> None:
+    async def queue_emails(self) -> None:
         async with self.office.database.begin() as tx:
             await expand_messages(tx, with_mail=True, issuer=WITH_ADDRESSES.trusted_issuer)
 

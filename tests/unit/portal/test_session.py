@@ -175,3 +175,18 @@ async def test_a_preview_of_a_link_starts_no_sign_in_and_names_the_association()
 
     assert page.status_code == 401
     assert "云川市互联网行业协会" in page.text
+
+
+async def test_the_link_of_another_member_shows_nothing_while_the_mandates_cannot_be_read() -> None:
+    asked = []
+
+    def network(request: httpx.Request) -> httpx.Response:
+        asked.append(request.url.path)
+        return httpx.Response(503, json={"code": "unavailable"})
+
+    async with portal_browser(network) as browser:
+        browser.cookies.update({**token_with(LIFETIME_SECONDS), ACTING_FOR_COOKIE: "mem_1"})
+        page = await browser.get("/zh/inbox/ntc_1?for=mem_2")
+
+    assert page.status_code == 503
+    assert "/v1/inbox/ntc_1" not in asked

@@ -183,9 +183,10 @@ async def test_a_provider_that_needs_consent_for_the_new_request_asks_the_visito
 
 
 async def test_a_provider_that_could_already_ask_the_visitor_gets_no_second_request(tabs):
+    """The wanted page would send the visitor straight back to the provider."""
     finished = await tabs.answer(await tabs.start(), error="login_required")
 
-    assert finished.headers["location"] == "/en/inbox"
+    assert finished.status_code == 403
 
 
 async def test_a_forged_state_cannot_lead_to_another_site(tabs):

@@ -27,6 +27,8 @@ from shared.slips.lines import CHOICE_SEPARATOR, AnswerKind, ReplySlipQuestion
 _COUNTER = re.compile(r" \(\d+\)$")
 """The counter that tells apart questions with the same text."""
 
+_ZERO_FRACTION = re.compile(r"\.0+$")
+
 
 @dataclass(frozen=True, slots=True)
 class Rewording:
@@ -181,7 +183,9 @@ class SlipChanges:
     ) -> tuple[str | int | None, bool]:
         """Return what remains of an answer under ``question``, and whether all of it fits."""
         if _family(question.kind) is AnswerKind.NUMBER:
-            number = parse_number(question.kind, str(answer))
+            is_integer = question.kind is AnswerKind.NUMBER
+            text = _ZERO_FRACTION.sub("", str(answer)) if is_integer else str(answer)
+            number = parse_number(question.kind, text)
             return number, number is not None
         if question.kind is not AnswerKind.CHOICE:
             return answer, not exceeds_limit(question, answer)

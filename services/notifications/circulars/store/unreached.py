@@ -11,6 +11,7 @@ from services.notifications.delivery.tables import (
 )
 from services.notifications.endpoints.domain.lifecycle import EndpointStatus
 from services.notifications.endpoints.tables import webhook_endpoints
+from services.notifications.mail.store.emails import RESENT_PREFIX
 from services.notifications.mail.tables import letters, missing_contacts
 from services.notifications.notices.domain.lifecycle import DeliveryStatus
 from services.notifications.notices.tables import notices
@@ -56,17 +57,26 @@ def lacks_working_address(member_id: ColumnElement[str]) -> ColumnElement[bool]:
 
 def email_failure(member_id: ColumnElement[str]) -> ColumnElement[str | None]:
     """Build a SQL expression for the ``EmailFailure`` of a ``notices`` row at the member, or null if none is known."""
-    was_resent = exists().where(
-        letters.c.member_id == _contact.c.member_id,
-        letters.c.notice_id == notices.c.id,
-        _contact.c.url == "mailto:" + letters.c.address,
-        letters.c.settled_at.is_not(None),
-        letters.c.refusal.is_(None),
+    # Null unless the secretary has sent it again.
+    was_refused_again = (
+        select(letters.c.refusal.is_not(None))
+        .where(
+            letters.c.member_id == _contact.c.member_id,
+            letters.c.notice_id == notices.c.id,
+            letters.c.id.startswith(RESENT_PREFIX),
+            _contact.c.url == "mailto:" + letters.c.address,
+            letters.c.settled_at.is_not(None),
+        )
+        .order_by(letters.c.settled_at.desc())
+        .limit(1)
+        .correlate_except(letters)
+        .scalar_subquery()
     )
     failure = case(
         (_message.c.id.is_(None), null()),  # the delivery log has been deleted
+        (was_refused_again, EmailFailure.BOUNCED.value),
         (_delivery.c.status == DeliveryStatus.DELIVERED, null()),
-        (was_resent.correlate_except(letters), null()),
+        (~was_refused_again, null()),
         (or_(_delivery.c.status == DeliveryStatus.FAILED, _IS_DEAD), EmailFailure.BOUNCED.value),
         (
             and_(_delivery.c.id.is_(None), _contact.c.entitled_since > _message.c.created_at),

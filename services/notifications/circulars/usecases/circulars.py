@@ -176,12 +176,15 @@ async def mailed_draft(db: Reader, circular_id: str) -> MailedCircular:
     issue_on = civil_day(circular.issue_at, db.zone) if circular.issue_at else None
     preview = await preview_circular(db, circular_id, issue_on)
 
+    due_on = preview.acknowledge_by.on if preview.acknowledge_by else None
+    is_late = due_on and due_on < (issue_on or await db.read_today())  # only a correction can be
+
     return MailedCircular(
         title=preview.title,
         body=circular.content.body,
         attachments=tuple(document.title for document in await documents_of(db, circular_id)),
         questions=tuple(question.text for question in preview.questions or ()),
-        due_on=preview.acknowledge_by.on if preview.acknowledge_by else None,
+        due_on=None if is_late else due_on,
         number=circular.document_number,
         mistake=circular.content.mistake,
         is_correction=circular.corrects is not None,

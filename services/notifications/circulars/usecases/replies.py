@@ -2,6 +2,7 @@
 
 import asyncio
 from collections.abc import Mapping, Sequence, Set
+from dataclasses import replace
 from datetime import datetime
 
 from services.notifications.circulars.domain.carried_replies import CarriedReply, SlipChanges
@@ -53,7 +54,8 @@ async def submit_reply(
         build_reply, notice.questions or (), given, files, tx.now, by_office=unit is not None
     )
     if earlier and earlier.answers == reply.answers:
-        reply = earlier  # its time tells whether it was among the replies that were forwarded
+        # Its time tells whether it was among the replies that were forwarded.
+        reply = replace(earlier, by_office=earlier.by_office and reply.by_office)
     await replies.save_reply(tx, notice_id, notice.member_id, reply)
     used_ids = {file.id for file in reply.files}
     await replies.delete_files(tx, [file for file in uploaded if file.id not in used_ids])

@@ -17,11 +17,14 @@ from shared.kernel.letter_text import circular_text, paragraphs
 from shared.kernel.text import Text, chinese_date
 from shared.kernel.time_limits import civil_day
 
+BALLOT_OPENED = "amendments.proposal.opened.v1"
 RESULT_PUBLISHED = "cases.matter.result_published.v1"
 HOME_LINK = "/v1/"
 
 REPLY = Text("填写回执", "Please reply")
 CONFIRM = Text("确认收悉", "Please confirm receipt")
+RESPOND = Text("反馈", "Please respond")
+VOTE = Text("前往投票", "Please vote")
 CORRECTED = Wording(
     "本通知已更正，请勿再以本通知为准，也无需反馈。更正情况另行告知。",
     "This circular has been corrected, and needs no answer. Another message has the details.",
@@ -53,7 +56,7 @@ class MailedCircular:
 
 
 def notice_content(notice: Notice, circular: MailedCircular | None, zone: ZoneInfo) -> EmailContent:
-    """Return the e-mail about a notice. ``circular`` is the one that it delivers, or reminds of.
+    """Return the e-mail about a notice. ``circular`` is the one that it delivers, or is about.
 
     A confidential body is omitted, because other people may read the e-mail. The issue date is part of the text,
     because the e-mail may be sent up to a week later.
@@ -66,13 +69,20 @@ def notice_content(notice: Notice, circular: MailedCircular | None, zone: ZoneIn
 
     body = Wording("", "") if has_confidential_body(notice) else notice.body
     texts = [(notice.title.zh, body.zh), (notice.title.en or "", body.en or "")]
+    if circular and not circular.title.en:
+        del texts[1]
+
     content = text_content(texts, notice.link)
+    if notice.kind == BALLOT_OPENED:
+        content = replace(content, button=VOTE)
+    elif circular and notice.kind == CIRCULAR_REMINDER:
+        content = replace(content, button=circular.action)
+
     return replace(
         content,
         subject=" ".join(filter(None, (notice.number, content.subject))),
         number=notice.number,
         issued_on=issued_on,
-        button=circular.action if circular and notice.kind == CIRCULAR_REMINDER else content.button,
     )
 
 
@@ -91,7 +101,8 @@ def circular_content(circular: MailedCircular, issued_on: date) -> EmailContent:
     request = []
     button = Text("查看通知及附件" if circular.attachments else "查看通知", "Open the circular")
     if circular.due_on:
-        deadline = _deadline(REPLY if circular.questions else CONFIRM, circular.due_on)
+        asked = REPLY if circular.questions else CONFIRM
+        deadline = _deadline(RESPOND if circular.is_correction else asked, circular.due_on)
         request.append(deadline.zh)
         if circular.questions:
             request.append(f"回执内容：{'；'.join(circular.questions)}")

@@ -15,7 +15,7 @@ from services.notifications.mail.domain.headers import (
     checkpoint_header,
 )
 from services.notifications.mail.store.circulars import find_circular
-from services.notifications.notices.domain.notice import CIRCULAR_ISSUED, CIRCULAR_REMINDER, Notice
+from services.notifications.notices.domain.notice import Notice
 from services.notifications.notices.store.log_entries import newest_checkpoint
 from services.notifications.notices.store.notices import read_notice
 from shared.db.transaction import Reader
@@ -68,7 +68,7 @@ class Composer:
         emails = {}
         for notice_id in set(notice_ids):
             notice = await read_notice(db, notice_id)
-            has_circular = notice.kind in (CIRCULAR_ISSUED, CIRCULAR_REMINDER)
+            has_circular = notice.kind.startswith("notifications.circular.")
             emails[notice_id] = NoticeEmail(
                 notice,
                 circular=await find_circular(db, notice) if has_circular else None,

@@ -150,6 +150,10 @@ class Rewording(Model):
     is_decided: bool
 
 
+class NamedMember(Named):
+    member_id: str
+
+
 class Preview(Model):
     """What members would get if the circular were sent now. ``reach`` is their number.
 
@@ -166,7 +170,7 @@ class Preview(Model):
     answer_again: int
     rewordings: list[Rewording]
     asked_again: list[str]
-    dropped_replies: list[Named]
+    dropped_replies: list[NamedMember]
 
     @property
     def has_undecided_rewordings(self) -> bool:
@@ -177,6 +181,7 @@ class Document(Model):
     id: str
     title: str
     size: int
+    sha256: str = ""
 
 
 class AssociationPosition(Model):
@@ -311,8 +316,10 @@ class CircularsApi(Endpoints):
     async def remove_document(self, id: str, document_id: str) -> None:
         await self._request("DELETE", "circulars", id, "documents", document_id)
 
-    async def block_document(self, id: str, document_id: str, reasons: str) -> None:
-        body = {"reasons": reasons}
+    async def block_document(
+        self, id: str, document_id: str, reasons: str, *, keep_correction: bool
+    ) -> None:
+        body = {"reasons": reasons, "keep_correction": keep_correction}
         await self._request(
             "POST", "circulars", id, "documents", document_id, "blocking", body=body
         )

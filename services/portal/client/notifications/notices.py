@@ -21,6 +21,7 @@ from shared.http.lists.paging import MAX_PAGE_SIZE
 CIRCULAR_ISSUED = "notifications.circular.issued.v1"
 """The kind of the notice that delivers a circular."""
 
+BALLOT_OPENED = "amendments.proposal.opened.v1"
 CIRCULAR_REMINDER = "notifications.circular.acknowledgement_due.v1"
 
 Answers = Sequence[Mapping[str, str | int | list[str]]]

@@ -18,7 +18,7 @@ from services.portal.views.circulars.follow_up import PAGE_SIZE, read_follow_up
 from services.portal.views.circulars.forwarding import passed_on_until, with_originals
 from services.portal.views.circulars.inbox import first_reply_form
 from services.portal.views.circulars.labels import CATEGORIES, split_category
-from services.portal.views.circulars.other_members import members_that_owe
+from services.portal.views.circulars.other_members import members_that_owe, read_as_recipient
 from services.portal.views.circulars.reading import mark_as_opened
 from services.portal.views.circulars.recipients import members_with
 from services.portal.views.documents.circulars import papers_of, read_reply_request
@@ -107,7 +107,7 @@ BLOCK_FILE = ActionTexts(
     _l("Withdraw the attachment"),
     _l(
         "For a file that was sent by mistake. It stays available until another secretary or a registrar approves. "
-        "Then it is erased for good, also in corrections; only its name remains. "
+        "Then it is erased for good, also in corrections unless you keep them; only its name remains. "
         "Copies already downloaded cannot be recalled."
     ),
     _l("The attachment has been withdrawn."),
@@ -122,10 +122,12 @@ class SendingForm(Form):
     """The base of the forms that send a circular, now or later.
 
     ``files_seen`` holds the ids of the attachments on the page, which the circular's version does not cover.
+    ``dropped_seen`` holds those of the members whose replies the page names as dropped.
     """
 
     merges = False
     files_seen = HiddenField()
+    dropped_seen = HiddenField()
 
     @property
     def document_ids(self) -> list[str]:
@@ -162,6 +164,19 @@ class CircularBlockingForm(Form):
         _l("All recipients will read this, so do not quote what you are withdrawing."),
         rows=3,
     )
+    correction = RadioField(
+        _l("The correction has some of the same content. What was wrong?"),
+        choices={
+            "keep": _l("Only the recipients: keep the correction, its attachments and its replies"),
+            "erase": _l(
+                "The content: withdraw it from the correction too. If that is its text, its replies are erased"
+            ),
+        },
+    )
+
+    @property
+    def keeps_correction(self) -> bool:
+        return self.correction.value == "keep"
 
 
 class TextBlockingForm(CircularBlockingForm):
@@ -169,13 +184,6 @@ class TextBlockingForm(CircularBlockingForm):
         _l("Withdraw these attachments too"),
         _l("Recipients can still download those that you do not tick."),
         required=False,
-    )
-    correction = RadioField(
-        _l("The correction has the same text. What was wrong?"),
-        choices={
-            "keep": _l("Only the recipients: keep the correction, its attachments and its replies"),
-            "erase": _l("The text: withdraw it from the correction too, and erase its replies"),
-        },
     )
 
 
@@ -217,7 +225,8 @@ async def circular_page(
 ) -> Response:
     """Show a circular. A secretary sees the draft or the members' responses; others see it as received."""
     circular, _approval_banners = await asyncio.gather(
-        page.api.circulars.get(id), page.load_approval_requests("notifications", f"circulars/{id}")
+        read_as_recipient(page, lambda api: api.circulars.get(id)),
+        page.load_approval_requests("notifications", f"circulars/{id}"),
     )
     context = await _circular_context(page, circular)
     editions = await with_originals(page.api, circular) if circular.status == "issued" else []
@@ -315,7 +324,7 @@ async def issue_circular(page: CurrentPage, id: str) -> Response:
         IssueForm, circular, "issue", document_number=await _number_for(page, circular)
     )
 
-    if await form.is_valid():
+    if await form.is_valid() and await _drops_only_named_replies(page, form, circular):
         with form.sending() as api:
             if form.pressed == "anyway":
                 await api.circulars.issue(
@@ -327,6 +336,21 @@ async def issue_circular(page: CurrentPage, id: str) -> Response:
                 return page.redirect(f"circulars/{id}", ACTIONS["issue"].done)
 
     return await _render_form(page, form, "issue", circular)
+
+
+async def _drops_only_named_replies(page: Page, form: SendingForm, circular: Circular) -> bool:
+    """Check that a correction drops no reply that has arrived since the form was opened. Otherwise say so on it."""
+    if not (circular.corrects and "issue" in circular.allowed_actions):
+        return True
+
+    preview = await page.api.circulars.preview(circular.id)
+    seen = form.dropped_seen.value.split()
+    if all(member.member_id in seen for member in preview.dropped_replies):
+        return True
+    form.add_error(
+        _("More replies have arrived that will no longer count. Check the list, then send again.")
+    )
+    return False
 
 
 async def _issue_to_present_members(page: Page, api: Client, id: str, form: IssueForm) -> bool:
@@ -420,10 +444,7 @@ async def withdraw_text(page: CurrentPage, id: str) -> Response:
     form = await page.form(TextBlockingForm, circular, "blocking")
     form.document_ids.choices = {document.id: document.title for document in documents.items}
     form.document_ids.is_omitted = not documents.items
-    correction = (
-        await page.api.circulars.get(circular.corrected_by) if circular.corrected_by else None
-    )
-    form.correction.is_omitted = not correction or correction.body != circular.body
+    form.correction.is_omitted = not await _shares_content(page, circular)
 
     if await form.is_valid():
         with form.sending() as api:
@@ -431,7 +452,7 @@ async def withdraw_text(page: CurrentPage, id: str) -> Response:
                 id,
                 form.reasons.value,
                 form.document_ids.value,
-                keep_correction=form.correction.value == "keep",
+                keep_correction=form.keeps_correction,
             )
             return page.redirect(f"circulars/{id}", ACTIONS["blocking"].done)
 
@@ -443,12 +464,31 @@ async def withdraw_attachment(page: CurrentPage, id: str, document_id: str) -> R
     page.require("secretary")
     circular = await page.api.circulars.get(id)
     form = await page.form(CircularBlockingForm)
+    form.correction.is_omitted = not await _shares_content(page, circular)
+
     if await form.is_valid():
         with form.sending() as api:
-            await api.circulars.block_document(id, document_id, form.reasons.value)
+            await api.circulars.block_document(
+                id, document_id, form.reasons.value, keep_correction=form.keeps_correction
+            )
             return page.redirect(f"circulars/{id}", BLOCK_FILE.done)
 
     return await render_file_form(page, form, BLOCK_FILE, circular, document_id)
+
+
+async def _shares_content(page: Page, circular: Circular) -> bool:
+    """Check whether a circular has a correction with the same text, or with one of its files."""
+    if not circular.corrected_by:
+        return False
+
+    api = page.api.circulars
+    correction, own, corrected = await asyncio.gather(
+        api.get(circular.corrected_by),
+        api.documents(circular.id),
+        api.documents(circular.corrected_by),
+    )
+    shared = {file.sha256 for file in own.items} & {file.sha256 for file in corrected.items}
+    return correction.body == circular.body or bool(shared)
 
 
 @router.api_route("/{id}/{action}", methods=FORM)
@@ -472,6 +512,8 @@ async def _render_form(page: Page, form: Form, action: str, circular: Circular) 
     is_outdated = form.refusal and form.refusal.code == "outdated"
     if isinstance(form, SendingForm) and (is_outdated or not form.is_submitted):
         form.files_seen.data = " ".join(document.id for document in context["documents"])
+    if isinstance(form, SendingForm) and (preview := context["preview"]):
+        form.dropped_seen.data = " ".join(member.member_id for member in preview.dropped_replies)
 
     return await page.render_form(
         form,

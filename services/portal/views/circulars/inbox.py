@@ -10,7 +10,11 @@ from fastapi import APIRouter, Response
 from services.portal.api import Refused
 from services.portal.client.endpoints import path_of
 from services.portal.client.notifications.inbox import Message, MessageHeading
-from services.portal.client.notifications.notices import CIRCULAR_ISSUED, CIRCULAR_REMINDER
+from services.portal.client.notifications.notices import (
+    BALLOT_OPENED,
+    CIRCULAR_ISSUED,
+    CIRCULAR_REMINDER,
+)
 from services.portal.documents.circular_papers import CircularPapers
 from services.portal.documents.model import Paper
 from services.portal.return_addresses import LINKED_MEMBER, linked_member
@@ -18,7 +22,7 @@ from services.portal.views.cases.results import render_result
 from services.portal.views.circulars.forwarding import with_originals
 from services.portal.views.circulars.headlines import what_happened
 from services.portal.views.circulars.labels import MESSAGE_CATEGORIES, category_of
-from services.portal.views.circulars.other_members import members_that_owe
+from services.portal.views.circulars.other_members import members_that_owe, read_as_recipient
 from services.portal.views.circulars.reading import mark_as_opened
 from services.portal.views.circulars.reply_form import ReplyForm, reply_form
 from services.portal.views.documents.circulars import papers_of
@@ -198,12 +202,14 @@ async def remove_email(page: CurrentPage) -> Response:
 @router.get("/{id}", dependencies=REMEMBERED_DEVICE)
 async def message_page(page: CurrentPage, id: str) -> Response:
     """Show a message. A case result, a circular or a numbered notice is shown as an official document."""
-    message = await mark_as_opened(page, await page.api.inbox.get(id))
+    message = await read_as_recipient(page, lambda api: api.inbox.get(id))
+    message = await mark_as_opened(page, message)
     linked_path = path_of(message.link).partition("?")[0]
     linked_id = linked_path.rpartition("/")[2]
 
-    # The e-mail has already shown a reminder's text, and its button promises the form.
-    if message.kind == CIRCULAR_REMINDER and (member_id := linked_member(page.address)):
+    # The e-mail has already shown the text, and its button promises the form.
+    leads_to_form = message.kind in (CIRCULAR_REMINDER, BALLOT_OPENED)
+    if leads_to_form and (member_id := linked_member(page.address)):
         return page.redirect(f"{linked_path}?{urlencode({LINKED_MEMBER: member_id})}")
 
     if message.kind == RESULT_PUBLISHED:

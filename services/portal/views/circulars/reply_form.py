@@ -172,8 +172,7 @@ def _field(question: ReplyFormQuestion, *, required: bool) -> Field:
 def _file_hint(question: ReplyFormQuestion) -> str:
     if question.max_answers:
         return _(
-            "Up to %(count)d files. You can add photos one after another; large ones are made smaller. "
-            "Untick an earlier file to remove it.",
+            "Up to %(count)d files. You can add photos one after another; large ones are made smaller.",
             count=question.max_answers,
         )
     return _(

@@ -48,8 +48,6 @@ IN_PROGRESS = ("submitted", "returned", "approved")
 @router.get("/")
 async def home(page: CurrentPage) -> Response:
     """Show the dashboard for the visitor's roles, or the public page if the visitor is not signed in."""
-    if page.token_holder.is_remembered:
-        page.require("signed-in")
     if not page.visitor.token:
         return await _public_home(page)
 

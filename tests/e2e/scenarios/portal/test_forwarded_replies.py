@@ -11,6 +11,7 @@ from deploy.demo.caller import if_match, path_of
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
 from tests.support.notifications.consultations import forward_replies, replied_consultation
+from tests.support.pages.html_form import HtmlForm
 from tests.support.pages.portal_client import PortalClient, page_of
 from tests.support.requests.world import a_circular, a_mandate
 from tests.support.scenario import association
@@ -97,15 +98,58 @@ async def test_a_reply_from_after_the_forwarding_is_not_shown_as_passed_on(suite
     assert [LATE_BADGE in table for table in tables] == [True, True]
 
 
-async def corrected(scenario, path, *units):
-    """Send a correction to these members, and return its API path."""
+async def correction_draft(scenario, path, *units):
     secretary = scenario.with_role(Role.SECRETARY)
     draft = await secretary.act(await secretary.get(path), "correction", {}, 201)
     content = a_circular(audience={"kind": "members", "members": list(units)})
     edited = await secretary.request(
         "PUT", f"{path_of(draft)}/draft", content, headers=if_match(draft), expect=200
     )
-    return path_of(await secretary.act(edited.json(), "issue"))
+    return edited.json()
+
+
+async def corrected(scenario, path, *units):
+    """Send a correction to these members, and return its API path."""
+    draft = await correction_draft(scenario, path, *units)
+    return path_of(await scenario.with_role(Role.SECRETARY).act(draft, "issue"))
+
+
+async def draft_for_the_first(scenario):
+    audience = {"kind": "members", "members": scenario.units[:1]}
+    content = a_circular(audience=audience, reply_slip="意见")
+    return await scenario.with_role(Role.SECRETARY).post("/v1/circulars", content, 201)
+
+
+async def test_a_correction_is_not_sent_if_it_drops_a_reply_that_has_just_arrived(suite, scenario):
+    secretary = PortalClient(suite, "secretary", Role.SECRETARY)
+    path = path_of(await secretary.api.act(await draft_for_the_first(scenario), "issue"))
+    correction = await correction_draft(scenario, path, scenario.units[1])
+    form = await secretary.open_form(f"{page_of(correction)}/issue")
+    await change_reply(scenario, path)
+
+    refused = await secretary.send(form)
+    assert "Replies that will no longer count (1)" in refused.text
+
+    assert (await secretary.send(HtmlForm(refused))).is_redirect
+
+
+async def test_withdrawing_a_file_can_keep_it_in_the_correction(suite, scenario):
+    secretary = PortalClient(suite, "secretary", Role.SECRETARY)
+    draft = await draft_for_the_first(scenario)
+    path = f"{path_of(draft)}/documents"
+    file = await secretary.api.post(f"{path}?title=a.pdf", content=b"%PDF-1.7", expect=201)
+    await secretary.api.act(draft, "issue")
+    correction = await corrected(scenario, path_of(draft), scenario.units[1])
+
+    sent = await secretary.submit(
+        f"{page_of(draft)}/documents/{file['id']}/blocking",
+        {"reasons": "发错了单位。", "correction": "keep"},
+    )
+    registrar = scenario.with_role(Role.REGISTRAR)
+    await registrar.approve(await registrar.get(sent.headers["location"].replace("/en", "/v1", 1)))
+
+    files = [await secretary.api.get(listed) for listed in (path, f"{correction}/documents")]
+    assert [len(listed["items"]) for listed in files] == [0, 1]
 
 
 async def test_a_member_sees_on_a_correction_that_its_new_reply_was_not_passed_on(suite, scenario):

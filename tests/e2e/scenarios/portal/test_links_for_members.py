@@ -94,6 +94,24 @@ async def test_without_a_member_in_the_link_the_page_names_those_that_owe_a_repl
     assert "尚未反馈" not in as_second
 
 
+@pytest.mark.parametrize("is_from_chat", [False, True])
+async def test_a_circular_to_only_the_other_member_offers_to_switch(group, is_from_chat):
+    circular = await group.work.circular(audience={"kind": "members", "members": [group.second]})
+    (notice,) = await group.work.secretary.list_all(f"/v1/notices?about_id={circular['id']}")
+    path = f"/circulars/{circular['id']}" if is_from_chat else f"/inbox/{notice['id']}"
+
+    page = await group.acting_for(group.first).get_page(path)
+
+    assert page.headers["location"] == f"/en{path}?for={group.second}"
+
+
+async def test_the_inbox_names_its_member_and_offers_to_switch(group):
+    inbox = await group.acting_for(group.first).text("/inbox", "zh")
+
+    assert await group.name_of(group.first) in inbox
+    assert "切换单位" in inbox
+
+
 async def test_the_link_of_a_reminder_leads_to_the_form_and_marks_it_as_read(group):
     counsel = group.acting_for(group.second)
     await group.work.secretary.act(group.circular, "reminder")

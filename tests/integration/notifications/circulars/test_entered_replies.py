@@ -78,6 +78,15 @@ async def test_an_unchanged_reply_keeps_its_time_and_its_author(form: ReplyForm,
     assert (await form.notice_of(unit))["reply"] == first
 
 
+async def test_an_entered_reply_that_the_member_sends_unchanged_becomes_its_own(form, unit):
+    await form.enter(unit, ANSWER)
+    entered = (await form.notice_of(unit))["reply"]
+
+    await form.reply(unit, ANSWER)
+
+    assert (await form.notice_of(unit))["reply"] == entered | {"by_office": False}
+
+
 async def test_entering_a_carried_reply_unchanged_confirms_the_correction(
     form: ReplyForm, unit: str
 ) -> None:

@@ -94,6 +94,20 @@ async def test_an_original_waits_for_the_withdrawal_of_a_correction_with_the_sam
     assert texts_to(mailroom, address) == []
 
 
+@pytest.mark.parametrize("keep", [True, False])
+async def test_a_correction_waits_only_if_the_withdrawal_covers_it(mailroom, address, keep):
+    original = await queue_secret(mailroom)
+    await mailroom.send()
+    await correct(mailroom, original)
+    await mailroom.queue_emails()
+    request = {"reasons": "发错了单位。", "keep_correction": keep}
+    await mailroom.office.act(original, "/blocking", request, expect=202)
+
+    await mailroom.send()
+
+    assert len(texts_to(mailroom, address)) == (2 if keep else 1)
+
+
 async def test_the_same_text_in_a_new_circular_does_not_wait(mailroom, address):
     await request_withdrawal(mailroom, await queue_secret(mailroom))
     await queue_secret(mailroom)

@@ -1,5 +1,7 @@
 """A secretary has a test of a draft sent to herself, and a lost e-mail sent again."""
 
+from datetime import timedelta
+
 from deploy.demo.caller import path_of
 from services.notifications.endpoints.store import save_contacts
 from services.notifications.mail.usecases.mail_queue import QueueName
@@ -34,6 +36,18 @@ async def test_a_test_goes_only_to_the_secretary_and_is_marked(mailroom):
     (email,) = mailroom.box.received
     assert (email["To"], email["Subject"]) == (LI, f"【测试】{draft['title']['zh']}")
     assert "测试邮件" in text_of(email)
+
+
+async def test_the_test_of_a_late_correction_states_no_deadline(mailroom):
+    await mailroom.add_members(1)
+    original = await mailroom.office.issue(**MEETING)
+    await mailroom.office.set_clock_offset(timedelta(days=60))
+
+    await ask_for_test(mailroom, await mailroom.office.act(original, "/correction", expect=201))
+    await mailroom.send(QueueName.PEOPLE)
+
+    (email,) = mailroom.box.to(LI)
+    assert "请于" not in text_of(email)
 
 
 async def test_a_test_says_what_members_will_read(mailroom):
@@ -145,6 +159,18 @@ async def test_a_member_whose_address_is_corrected_gets_it_and_needs_no_letter(m
     (receipt,) = await mailroom.office.secretary.list_all(f"{notice}/receipts")
     assert mailroom.copies(["right@unit.example"]) == {1}
     assert (bool(receipt["email_at"]), receipt["email_failure"]) == (True, None)
+
+
+async def test_the_secretary_sees_that_it_was_refused_this_time(mailroom):
+    (address,) = await mailroom.add_members(1)
+    notice = await sent_notice(mailroom)
+    mailroom.box.refusals[address] = NO_SUCH_USER
+
+    await ask_to_resend(mailroom, notice, address)
+    await mailroom.send(QueueName.PEOPLE)
+
+    (receipt,) = await mailroom.office.secretary.list_all(f"{notice}/receipts")
+    assert receipt["email_failure"] == "bounced"
 
 
 async def test_it_does_not_go_to_an_address_that_is_replaced_while_it_waits(mailroom):

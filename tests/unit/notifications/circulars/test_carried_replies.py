@@ -75,7 +75,12 @@ def test_a_whole_number_stays_the_answer_to_a_decimal_question():
 
 
 @pytest.mark.parametrize(
-    ("answer", "expected"), [("357", ([{"收入": 357}], False)), ("356.8", (None, True))]
+    ("answer", "expected"),
+    [
+        ("357", ([{"收入": 357}], False)),
+        ("120.00", ([{"收入": 120}], False)),
+        ("356.8", (None, True)),
+    ],
 )
 def test_a_decimal_stays_only_if_it_is_a_whole_number(answer, expected):
     assert carry("收入：小数", "收入：数字", [{"收入": answer}]) == expected

@@ -109,6 +109,17 @@ def test_a_chinese_circular_has_one_english_line():
         assert re.findall(r"\b[A-Za-z]+ [\w ]+\.", text) == ["Please reply by 20 March 2026."]
 
 
+def test_the_reminder_of_a_chinese_circular_has_no_english_text():
+    reminder = replace(ISSUED, kind=CIRCULAR_REMINDER, title=Wording("请反馈", "A reminder"))
+
+    assert not any("A reminder" in text for text in texts_of(reminder, MEETING))
+
+
+def test_a_correction_does_not_ask_for_a_reply_that_may_be_carried_over():
+    for text in texts_of(circular=replace(MEETING, is_correction=True)):
+        assert "3月20日前（含当日）反馈。" in text
+
+
 def test_a_translation_follows_the_chinese_text():
     circular = replace(MEETING, title=Wording("通知", "Meeting"), body=Wording("请参加。", "Come."))
 
@@ -124,6 +135,7 @@ def test_a_translation_follows_the_chinese_text():
         (ISSUED, replace(MEETING, is_correction=True), "查看更正并反馈"),
         (ISSUED, replace(MEETING, due_on=None), "查看通知及附件"),
         (replace(ISSUED, kind=CIRCULAR_REMINDER), MEETING, "填写回执"),
+        (replace(ISSUED, kind="amendments.proposal.opened.v1"), None, "前往投票"),
         (CASE_RESULT, None, "查看详情"),
     ],
 )
