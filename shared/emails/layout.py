@@ -4,7 +4,7 @@ import base64
 from email.header import Header
 from email.mime.multipart import MIMEMultipart
 from email.mime.nonmultipart import MIMENonMultipart
-from email.policy import Compat32
+from email.policy import compat32
 from email.utils import formatdate, make_msgid
 from functools import cache, lru_cache
 from pathlib import Path
@@ -56,7 +56,8 @@ class EmailLayout:
             )
             for extension, letter in self._letters.items()
         )
-        return from_header(self._sender) + _mime_message(subject, text, html)
+        parts = (_encoded_subject(subject), _encoded_text(text), _encoded_text(html))
+        return from_header(self._sender) + _mime_frame() % parts
 
     def render_for(self, address: str, domain: str | None) -> bytes:
         """Return the whole e-mail, to be sent at once. ``domain`` is that of its ``Message-ID``."""
@@ -78,36 +79,33 @@ def _template(name: str) -> jinja2.Template:
     return environment.get_template(name)
 
 
-class _FoldedHeaders(Compat32):
-    """A policy for headers that already fit their lines. Folding them again would take a third of the time."""
+@cache
+def _mime_frame() -> bytes:
+    """Return a message with a ``%s`` for the subject, the plain text and the HTML.
 
-    def fold_binary(self, name: str, value: str) -> bytes:
-        return f"{name}: {value}{self.linesep}".encode("ascii")
-
-
-_POLICY = _FoldedHeaders(linesep="\r\n")
-
-
-def _mime_message(subject: str, text: str, html: str) -> bytes:
-    """Encode an e-mail with both versions of its text.
-
-    ``EmailMessage`` takes five times as long, and can drop spaces in a long subject.
+    Building one for each recipient would take longer than everything else in ``render``.
     """
     message = MIMEMultipart("alternative", _BOUNDARY)
-    message["Subject"] = _encoded_subject(subject)
+    message["Subject"] = "%s"
     message["Auto-Submitted"] = "auto-generated"
 
-    for subtype, content in (("plain", text), ("html", html)):
+    for subtype in ("plain", "html"):
         part = MIMENonMultipart("text", subtype, charset="utf-8")
         part["Content-Transfer-Encoding"] = "base64"
-        # MIME requires CRLF also inside base64.
-        lines = b"\r\n".join(content.encode().splitlines()) + b"\r\n"
-        part.set_payload(base64.b64encode(lines, wrapcol=76).decode())
+        part.set_payload("%s")
         message.attach(part)
-    return message.as_bytes(policy=_POLICY)
+    return message.as_bytes(policy=compat32.clone(linesep="\r\n"))
+
+
+def _encoded_text(text: str) -> bytes:
+    lines = (
+        b"\r\n".join(text.encode().splitlines()) + b"\r\n"
+    )  # MIME requires CRLF also inside base64
+    return base64.b64encode(lines, wrapcol=76).replace(b"\n", b"\r\n")
 
 
 @lru_cache(maxsize=8)
-def _encoded_subject(subject: str) -> str:
+def _encoded_subject(subject: str) -> bytes:
+    """Encode a subject. ``EmailMessage`` can drop spaces in a long one."""
     header = Header(" ".join(subject.split()), header_name="Subject")
-    return header.encode(maxlinelen=MAX_HEADER_LINE_LENGTH, linesep=_POLICY.linesep)
+    return header.encode(maxlinelen=MAX_HEADER_LINE_LENGTH, linesep="\r\n").encode("ascii")
