@@ -307,7 +307,7 @@ async def test_a_form_asks_for_time_to_upload_only_if_it_has_files(
         async with page.expect_request("**/sign-in/status*") as status:
             await page.locator(SEND).click()
 
-        assert (await status.value).url.endswith("?files") == has_files
+        assert ("?files" in (await status.value).url) == has_files
 
 
 async def test_without_scripts_lost_files_are_left_out_only_on_request(

@@ -6,7 +6,7 @@ import io
 import re
 from http.cookies import SimpleCookie
 from typing import Any
-from urllib.parse import urljoin, urlsplit
+from urllib.parse import urljoin
 
 import httpx
 
@@ -151,7 +151,8 @@ async def read_circular(browser: Browser, codes: SignInCodes, address: str) -> s
 
     Raise ``PageError`` if a page returns an HTTP error.
     """
-    await _sign_in(browser, codes, address, "/zh/")
+    await browser.open("/sign-in?to=/zh/")
+    await _sign_in(browser, codes, address)
     inbox = await browser.open("/zh/inbox")
     link = re.search(rf'href="(/zh/inbox/[^"]+)">[^<]*{TITLE}', inbox)
     assert link, inbox
@@ -159,16 +160,11 @@ async def read_circular(browser: Browser, codes: SignInCodes, address: str) -> s
 
 
 async def follow_link(browser: Browser, codes: SignInCodes, address: str, link: str) -> str:
-    """Open the link in the circular's e-mail, sign in when its page asks for that, and return the circular's HTML."""
-    try:
-        return await browser.open(link)
-    except PageError as error:
-        if error.args[0] != 401:
-            raise
-    return await _sign_in(browser, codes, address, urlsplit(browser.at).path)
+    """Open the link in the circular's e-mail, sign in if it leads to that form, and return the circular's HTML."""
+    page = await browser.open(link)
+    return await _sign_in(browser, codes, address) if "/issuer/" in browser.at else page
 
 
-async def _sign_in(browser: Browser, codes: SignInCodes, address: str, to: str) -> str:
-    await browser.open(f"/sign-in?to={to}")
+async def _sign_in(browser: Browser, codes: SignInCodes, address: str) -> str:
     await browser.open("", address=address)
     return await browser.open("", address=address, code=await codes.wait_for(address))

@@ -307,7 +307,7 @@ async def test_anyone_with_the_url_reads_a_draft_but_only_its_author_manages_it(
     for writer in (author, she):
         page = page_of(await create_draft(writer, "art_6", "尚未公开。"))
         await assert_only_the_author_lists_and_changes_a_draft(
-            writer, {public: 401, other: 403, colleague: 403}, page
+            writer, {public: 303, other: 403, colleague: 403}, page
         )
         await assert_a_colleague_cannot_submit_or_trace_a_draft(colleague, page)
         await assert_a_removed_draft_is_neither_listed_nor_readable(writer, public, page)

@@ -196,7 +196,9 @@ async def test_an_empty_spreadsheet_has_its_headings(suite: Suite) -> None:
 
 
 async def test_the_spreadsheet_of_petitions_requires_signing_in(suite: Suite) -> None:
-    assert (await suite.http.get("/en/sheets/petitions.csv")).status_code == 401
+    response = await suite.http.get("/en/sheets/petitions.csv")
+
+    assert response.headers["location"].startswith("/sign-in?")
 
 
 async def test_the_spreadsheet_of_disputes_has_parties_and_deadlines_in_words(

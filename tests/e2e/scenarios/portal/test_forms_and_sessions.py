@@ -241,7 +241,12 @@ async def forms_that_ask_for_no_sign_in(suite: Suite, section: str, id: str) -> 
         if address.path.startswith(f"/{section}/{{id}}/") and "POST" in address.methods
     ]
     assert forms
-    return [form for form in forms if (await PortalClient(suite).get_page(form)).status_code != 401]
+    pages = {form: await PortalClient(suite).get_page(form) for form in forms}
+    return [
+        form
+        for form, page in pages.items()
+        if not page.headers.get("location", "").startswith("/sign-in?")
+    ]
 
 
 async def test_each_form_of_a_member_asks_a_signed_out_visitor_to_sign_in(
